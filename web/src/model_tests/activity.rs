@@ -212,6 +212,10 @@ fn a_new_run_ends_every_activity_and_the_users_run_stays_stored() {
         let own = model.text();
         enter(&mut model, next);
         model.send(RunMsg::Fresh);
-        assert_eq!((kind(&model), model.own_text().as_deref()), (Kind::Sandbox, Some(&*own)), "{next:?}");
+        assert_eq!(
+            (kind(&model), model.save().shelf.own.map(|it| it.run)),
+            (Kind::Sandbox, Some(own)),
+            "{next:?}"
+        );
     }
 }

@@ -31,12 +31,7 @@ impl Link {
     }
 
     /// Sends `make(text)` when a field's change is committed.
-    pub(crate) fn on_change<M: Into<AppMsg> + 'static>(
-        &self,
-        make: impl Fn(String) -> M + 'static,
-    ) -> Callback<Event> {
-        #[cfg(test)]
-        let make = offer_field(make);
+    pub(crate) fn on_change<M: Into<AppMsg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<Event> {
         self.0.reform(move |event: Event| make(dom::changed(&event)).into())
     }
 

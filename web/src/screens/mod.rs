@@ -165,6 +165,8 @@ impl Screens {
         let cx = &mut Context::new(model, &mut requests);
         if !std::mem::replace(&mut self.has_adopted_tab, true) {
             drafts::adopt_tab(self, cx);
+            shelf::store(cx.model);
+            shelf::load(cx.model);
         }
         let may_change_work = !matches!(input, Input::Frame(_) | Input::Storage);
         if may_change_work {
@@ -174,6 +176,10 @@ impl Screens {
         match input {
             Input::Message(msg) => {
                 cx.model.remember_place();
+                // The user has moved on before a screen has fetched the run of a stored stage.
+                if !matches!(msg, AppMsg::Alert(_) | AppMsg::Model(Msg::Text(_) | Msg::Page(_))) {
+                    cx.model.take_awaited_stage();
+                }
                 self.handle(msg, cx);
                 // A tab that the browser had frozen has missed its storage events.
                 self.homework.reload();
@@ -214,6 +220,7 @@ impl Screens {
             self.audience.reset();
         }
         self.plan.reopen_notes(&msg, cx);
+        self.plan.note_message(&msg);
         match msg {
             AppMsg::Model(Msg::Present(msg)) if cx.model.shows_whiteboard() => {
                 self.whiteboard.present(msg, cx)

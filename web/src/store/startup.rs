@@ -11,7 +11,7 @@ use crate::model::saved::SavedPage;
 use crate::model::{Model, Msg, RunMsg, Theme, WhyMsg, WidthClass};
 use crate::platform::storage::RunSlot;
 use crate::platform::{dom, files, history, storage};
-use crate::screens::{Screens, shelf};
+use crate::screens::Screens;
 use kraftscope_core::compare::Dimension;
 use kraftscope_tutorials::{Challenge, Lesson};
 use kraftscope_words::consequence::Consequence;
@@ -69,8 +69,6 @@ pub(crate) fn open(lang: Lang, theme: Theme) -> (Opening, Screens, RunSlot) {
     model.panels.width = width_class();
     let mut screens = Screens::default();
     screens.records.load(model);
-    shelf::store(model);
-    shelf::load(model);
     (opening, screens, slot)
 }
 
@@ -131,10 +129,7 @@ fn content(saved: Option<SavedPage>, lang: Lang, theme: Theme) -> Opening {
             let has_details = address.scene.is_some() || address.explanation.why.is_some();
             let is_simple = is_newcomer() && !(*place == Place::Sandbox && has_details);
             let start = if is_simple { Model::for_newcomer } else { Model::opening };
-            let mut model = own.unwrap_or_else(|| start(lang, theme));
-            if *place == Place::Sandbox {
-                model.finish_job();
-            }
+            let model = own.unwrap_or_else(|| start(lang, theme));
             Opening { message_before_mount: Some(router::entry_message()), ..Opening::of(model) }
         }
     }
@@ -198,7 +193,7 @@ fn restore(saved: Option<SavedPage>, scene: Option<String>, lang: Lang, theme: T
     };
     if place.frames.is_empty() {
         let sync_slices = std::mem::replace(&mut model.sync_slices, SYNC_SLICES);
-        model.advance_job();
+        model.load_stored_run();
         model.sync_slices = sync_slices;
     }
     let restore = (place != Default::default()).then(|| RestoreMsg::Place(Rc::new(place)).into());

@@ -89,11 +89,6 @@ impl Model {
     pub fn begin_job(&mut self, job: Job) {
         self.playback.pause();
         self.job = Some(job);
-        self.advance_job();
-    }
-
-    /// Runs as much of the job as may happen at once.
-    pub fn advance_job(&mut self) {
         for _ in 0..self.sync_slices {
             if !self.go_on() {
                 break;
@@ -128,8 +123,9 @@ impl Model {
         true
     }
 
-    /// Runs the job to its end.
+    /// Runs the job to its end, and loads a stored run that has had to wait.
     pub fn finish_job(&mut self) {
+        self.load_stored_run();
         if self.job.is_some() {
             self.work(|| true);
         }
@@ -160,12 +156,19 @@ impl Model {
             Some(Job::Read(mut reading, text)) => {
                 match self.session.continue_reading(&mut reading, slice_events) {
                     Ok(false) => self.job = Some(Job::Read(reading, text)),
-                    Ok(true) if self.is_loading_stored_run() => self.session.adopt(),
+                    Ok(true) if self.lacks_run => {
+                        self.lacks_run = false;
+                        self.session.adopt();
+                    }
                     Ok(true) => {
                         (self.activity.hooks().on_loaded)(self, true);
                         self.report_missing_checksum(&text);
                     }
-                    Err(what) if self.is_loading_stored_run() => drop(self.not_loaded(what)),
+                    Err(what) if self.lacks_run => {
+                        self.keep_run(self.save_own_stage());
+                        self.abandon_restoring();
+                        self.not_loaded(what);
+                    }
                     Err(what) => {
                         (self.activity.hooks().on_loaded)(self, false);
                         let _ = self.not_loaded(what);
@@ -275,9 +278,9 @@ impl Model {
     /// Stops the current job, and offers to continue it where that is possible.
     pub(super) fn stop_job(&mut self) -> Vec<Effect> {
         let at = vec![("now", self.session.now().to_string())];
-        if self.is_loading_stored_run() && self.job.is_some() {
+        if self.lacks_run {
             self.set_own_run_aside();
-            self.restoring = None;
+            self.abandon_restoring();
         }
         match self.job.take() {
             None | Some(Job::Stage(_) | Job::Branch(_)) => return Vec::new(),

@@ -205,9 +205,6 @@ impl Model {
     pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
         self.catch_up();
         self.playback.report(Report::Interrupted);
-        if matches!(msg, Msg::Time(_) | Msg::Act(_) | Msg::Why(_)) && self.job.is_none() {
-            self.restoring = None;
-        }
         if matches!(msg, Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_))) {
             self.close_menu();
         }

@@ -7,6 +7,7 @@ use super::saved::{SavedActivity, SavedStage};
 use super::{Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
+use crate::run::session::has_actions;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::time::Span;
 use kraftscope_core::world::genesis::Genesis;
@@ -98,14 +99,19 @@ impl Model {
 
     /// Whether a first visit has done nothing to its cluster, which is then not worth keeping.
     pub fn is_untouched_welcome(&self) -> bool {
-        self.welcome && !self.is_guided() && self.session.shown_interventions().is_empty()
+        let has_acted = if self.lacks_run {
+            has_actions(&self.stage.text())
+        } else {
+            !self.session.shown_interventions().is_empty()
+        };
+        self.welcome && !self.is_guided() && !has_acted
     }
 
     /// Replaces an untouched welcome screen's cluster with the sandbox's.
     pub(super) fn forget_welcome(&mut self) {
         if self.is_untouched_welcome() {
             self.session = built_in(sandbox_genesis());
-            self.restoring = None;
+            self.abandon_restoring();
             self.stage.reel.clear(&mut self.stage.playback);
             self.stage.player.jump(self.stage.session.now());
         }
@@ -181,13 +187,18 @@ impl Model {
         }
         self.overlay = None;
         self.leave_guided();
+        self.load_stored_run();
         self.return_from_borrowed_run();
         self.forget_welcome();
         if std::mem::take(&mut self.welcome) {
             self.show_scene(Subject::Cluster);
         }
         // A run with actions stays at the moment that the user left.
-        if is_elsewhere && !self.is_live() && self.session.shown_interventions().is_empty() {
+        if is_elsewhere
+            && !self.is_live()
+            && self.job.is_none()
+            && self.session.shown_interventions().is_empty()
+        {
             self.playback.play();
         }
         vec![Effect::Save]

@@ -322,7 +322,7 @@ impl Model {
         }
         self.session = session;
         self.is_borrowed = false;
-        self.restoring = None;
+        self.abandon_restoring();
         self.job = None;
         self.reel.playlist = None;
         self.reset_view();

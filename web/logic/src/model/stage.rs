@@ -38,6 +38,8 @@ pub struct Stage {
     pub job: Option<Job>,
     /// The stored stage that is shown as soon as the run has loaded. Until then, it is also what is saved.
     pub(super) restoring: Option<Box<SavedStage>>,
+    /// The session does not have that stage's run yet. A run beneath a lesson is loaded only when the user returns to it.
+    pub(super) lacks_run: bool,
     /// The part of the run to which playback is confined.
     pub excursion: Option<Excursion>,
     /// The cluster that a card shows beside its own.
@@ -96,6 +98,7 @@ impl Stage {
             is_borrowed: false,
             job: None,
             restoring: None,
+            lacks_run: false,
             excursion: None,
             beside: None,
             playback: Playback::new(),
@@ -123,10 +126,17 @@ impl Stage {
 
     /// The run as scenario text. A run that is still loading is never stored or shared in part.
     pub fn text(&self) -> String {
-        match &self.job {
-            Some(Job::Read(_, text)) => text.clone(),
+        match (&self.job, &self.restoring) {
+            (Some(Job::Read(_, text)), _) => text.clone(),
+            (_, Some(stored)) if self.lacks_run => stored.run.clone(),
             _ => self.session.text(),
         }
+    }
+
+    /// Stops waiting for a stored stage.
+    pub(super) fn abandon_restoring(&mut self) {
+        self.restoring = None;
+        self.lacks_run = false;
     }
 
     /// Takes over from the stage that was shown until now: the user's pace and the window are the same in every frame.

@@ -4,6 +4,7 @@ use super::kinds::Kind;
 use crate::activities::compare;
 use crate::model::Model;
 use crate::model::coursework::PROGRESS;
+use crate::model::saved::{SavedFrame, SavedStage};
 use crate::model::shelf::Change;
 use crate::platform::storage;
 use crate::run::session::{Session, has_actions};
@@ -71,7 +72,11 @@ pub(super) fn collect(model: &Model) -> Work {
             .map(|homework| (OPEN_HOMEWORK.to_owned(), homework.text.to_string())),
     );
     if model.profile().is_attempt {
-        work.extend(serde_json::to_string(&model.save_frame()).map(|frame| (ATTEMPT.to_owned(), frame)));
+        let stage = SavedStage::of_run(model.text(), model.view_name());
+        work.extend(
+            serde_json::to_string(&SavedFrame { stage, ..model.save_frame() })
+                .map(|frame| (ATTEMPT.to_owned(), frame)),
+        );
     }
     // A run's text lacks its branches.
     let own = model.save_own_stage();

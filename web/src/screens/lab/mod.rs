@@ -18,6 +18,7 @@ use crate::activities::exercise::{ExerciseMsg, ExerciseState, Moment};
 use crate::address::Place;
 use crate::i18n::{Lang, t, tr};
 use crate::model::coursework::homework::Work;
+use crate::model::saved::SavedStage;
 use crate::platform::field::byte_offset;
 use crate::widgets::HEADING;
 use kraftscope_core::id::StepId;
@@ -79,6 +80,8 @@ pub struct Lab {
     is_restoring: bool,
     /// The stage already has this lab's recording, and keeps its cursor while the panel is restored.
     keeps_stage: bool,
+    /// The stage from before a reload, while its rule is checked again.
+    stored_stage: Option<SavedStage>,
     /// The key of the text next to the button.
     status: Option<&'static str>,
     /// The last verdict, and its rule.
@@ -106,6 +109,7 @@ pub(super) fn sync(open: &mut Option<Lab>, cx: &mut Context<'_>) {
                 name: name.clone(),
                 lang,
                 panel: Panel::load(name),
+                stored_stage: None,
                 keeps_stage: is_first && !is_covered,
                 ..Lab::default()
             });
@@ -232,11 +236,14 @@ impl Lab {
             self.panel = Panel::default();
             self.use_rule(&rule, cx);
         }
+        self.check_again(cx);
+        if self.is_restoring {
+            self.stored_stage = cx.model.take_awaited_stage();
+        }
         if !self.keeps_stage {
             self.reveal(cx);
         }
         cx.focus(HEADING);
-        self.check_again(cx);
     }
 
     /// Brings back the panel's verdict, or else the verdict on the rule in the editor if that was checked last.
@@ -317,6 +324,9 @@ impl Lab {
                     self.present(rule, passed, cx);
                 } else if !self.keeps_stage {
                     self.reveal(cx);
+                    if let Some(stage) = self.stored_stage.take() {
+                        cx.model.await_stage(stage);
+                    }
                 }
                 cx.run(Command::Announce("kraftscope-lab", detail.to_string()));
             }

@@ -93,13 +93,18 @@ impl Learn {
                     self.track.clone_from(name);
                     json::save_view(VIEW, &StoredTrack { track: name.clone() });
                 }
-                track_of(name, cx.model)
+                Some(track_of(name, cx.model))
             }
-            Some(Page::Search(words)) if words.trim().is_empty() => track_of(&self.track, cx.model),
+            Some(Page::Search(words)) if words.trim().is_empty() => Some(track_of(&self.track, cx.model)),
+            Some(Page::Search(_)) => None,
             Some(Page::Claims) => return drop(cx.text(&coursework::claims_file(lang))),
             _ => return,
         };
-        let missing = track.chapters().filter(|chapter| self.preview(chapter, lang).is_none());
+        // The link that continues a lesson counts its cards.
+        let begun =
+            cx.model.suggested_lesson().filter(|chapter| cx.model.open_card_of(chapter.name).is_some());
+        let shown = track.into_iter().flat_map(Track::chapters).chain(begun);
+        let missing = shown.filter(|chapter| self.preview(chapter, lang).is_none());
         let loaded: Vec<_> =
             missing.filter_map(|chapter| Some((chapter.name, cx.text(&chapter.file(lang))?))).collect();
         if let Some((name, lesson)) =

@@ -111,6 +111,8 @@ fn a_link_and_a_reload_replay_the_consequence_above_the_users_run() {
     assert_eq!(watch(&mut TestPage::open(&page.model.place().unwrap().to_string()).model), sentences);
 
     let mut later = crate::activities::open::reloaded(&page.model);
+    assert_eq!((later.position(), later.caption()), (page.model.position(), page.model.caption()));
+    later.update(crate::model::TimeMsg::Play.into());
     assert_eq!(watch(&mut later), sentences);
     later.update(RunMsg::Swap.into());
     assert_eq!(later.text(), own);

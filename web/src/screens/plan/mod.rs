@@ -47,6 +47,7 @@ use crate::activities::present::place::CuePlace;
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::input::keys::Press;
+use crate::model::Msg;
 use crate::model::{Model, PageMsg, PresentMsg, TimeMsg};
 use crate::platform::files;
 use bookmark::Bookmark;
@@ -171,6 +172,8 @@ pub struct Plans {
     class: Option<Class>,
     /// A reload has closed the speaker window, and the browser may not have let it reopen.
     awaits_notes: bool,
+    /// The lecturer has done nothing since they left a rehearsal, so the browser's history can lead back into it.
+    has_left_rehearsal: bool,
     /// The cue and the place within it that were stored last.
     stored_place: Option<(usize, CuePlace)>,
 }
@@ -224,6 +227,12 @@ impl Plans {
         (model.page.is_none() && model.is_interrupted()).then(|| PresentMsg::Toggle.into())
     }
 
+    /// Sees every message before it is handled.
+    pub(super) fn note_message(&mut self, msg: &AppMsg) {
+        self.has_left_rehearsal &=
+            !matches!(msg, AppMsg::Plan(_) | AppMsg::Model(Msg::Page(_) | Msg::Present(_)));
+    }
+
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         let lang = cx.model.lang;
         let needs_list = cx.model.page == Some(Page::Teach) || matches!(self.open, Some(Err(_)));
@@ -256,6 +265,9 @@ impl Plans {
         let is_editing = matches!(cx.model.page, Some(Page::Plan(_)));
         if is_editing && self.memory.is_rehearsing {
             self.memory.is_rehearsing = false;
+            self.has_left_rehearsal = true;
+        } else if cx.model.page.is_none() && std::mem::take(&mut self.has_left_rehearsal) {
+            self.memory.is_rehearsing = true;
         } else if !is_editing && self.memory.picker.range.is_some() {
             self.memory.picker.range = None;
         }

@@ -78,7 +78,7 @@ impl Plans {
 
     /// Whether the model presents a plan whose slides have yet to be rebuilt.
     pub(in crate::screens) fn is_resuming(&self, model: &Model) -> bool {
-        model.awaits_plan()
+        model.awaits_plan() || (self.class.is_none() && model.cue_index().is_some())
     }
 
     pub(super) fn follow_class(&mut self, cx: &mut Context<'_>) {

@@ -227,8 +227,7 @@ impl Search {
             let results = sources.search(&open.text);
             // On the page, the Enter that ends a question leaves its answer in view.
             let opens_first = results.rows.first().is_some_and(|first| is_dialog || first.place().is_none());
-            open.selected =
-                open.selected.filter(|row| *row < results.rows.len()).or(opens_first.then_some(0));
+            open.selected = opens_first.then_some(0);
             open.expanded = results.answer;
             if let Some((row, expanded)) = open.moved_to.filter(|(row, _)| *row < results.rows.len()) {
                 open.selected = Some(row);

@@ -103,13 +103,14 @@ impl TestPage {
     pub(in crate::screens) fn rest(&mut self) {
         self.model.playback.pause();
         for _ in 0..MAX_FRAMES {
+            let known = self.commands.len();
+            let was_moving = self.model.is_moving();
             self.play(1);
-            if !self.model.is_moving() {
+            self.model.playback.pause();
+            if !was_moving && self.commands.len() == known {
                 break;
             }
-            self.model.playback.pause();
         }
-        self.play(1);
     }
 
     /// What the store does shortly after a change.

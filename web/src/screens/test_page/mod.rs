@@ -58,6 +58,10 @@ impl TestPage {
                     Command::After(_, msg) | Command::Debounce(_, msg) => {
                         inputs.push_back(Input::Message(msg))
                     }
+                    // The build writes this file.
+                    Command::Effect(Effect::Fetch(file)) if file == "rules.txt" => {
+                        inputs.push_back(Input::Message(TextMsg::Loaded(file, String::new()).into()));
+                    }
                     Command::Effect(Effect::Fetch(file)) => {
                         let folder = if file.ends_with(".json") { "picture/words" } else { "tutorials" };
                         let path = format!("{}/../{folder}/{file}", env!("CARGO_MANIFEST_DIR"));

@@ -21,7 +21,7 @@ const STAGE: (f64, f64) = (1100.0, 560.0);
 #[derive(Clone)]
 pub(in crate::screens) enum Control {
     Button(AppMsg),
-    /// A text field or a list of options.
+    /// A text field.
     Field(Rc<dyn Fn(String) -> AppMsg>),
 }
 

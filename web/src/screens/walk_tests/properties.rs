@@ -10,9 +10,15 @@ use crate::screens::AppMsg;
 use crate::screens::test_page::TestPage;
 use crate::store::saving;
 use crate::view::app::narration;
+use kraftscope_core::history::Intervention;
 
 /// How much of the page a failure quotes, in characters.
 const EXCERPT: usize = 150;
+/// The start and the end of the outcome of *Find out*, and of the remark that a plan's step was removed.
+const REPORTS: [(&str, &str); 2] = [
+    (r#"data-testid="belief-result">"#, "</p>"),
+    (r#"<div class="row"><p role="status" data-testid="plan-removed">"#, "</div>"),
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Property {
@@ -67,13 +73,16 @@ impl Property {
     }
 }
 
-/// The page without its notice and the outcome of *Find out*, which report what has just happened.
+/// The page without the messages that report what has just happened.
 fn html(page: &mut TestPage) -> String {
     page.model.dismiss_notice();
-    let html = page.render().html;
-    let parts = html.split_once(r#"data-testid="belief-result">"#);
-    let parts = parts.and_then(|(before, rest)| Some([before, rest.split_once("</p>")?.1].concat()));
-    parts.unwrap_or(html)
+    let without = |html: String, (start, end): (&str, &str)| {
+        let parts = html
+            .split_once(start)
+            .and_then(|(before, rest)| Some([before, rest.split_once(end)?.1].concat()));
+        parts.unwrap_or(html)
+    };
+    REPORTS.into_iter().fold(page.render().html, without)
 }
 
 fn summary(model: &Model) -> String {
@@ -86,6 +95,12 @@ pub(super) fn compare(before: &str, after: &str) -> Result<(), String> {
     if before == after {
         return Ok(());
     }
+    // A difference in the words is easier to read than one in the markup.
+    let words = |html: &str| -> String {
+        html.split('<').map(|part| part.rsplit('>').next().unwrap_or_default()).collect()
+    };
+    let texts = [words(before), words(after)];
+    let [before, after] = if texts[0] == texts[1] { [before, after] } else { [&*texts[0], &*texts[1]] };
     let same = before.chars().zip(after.chars()).take_while(|(one, other)| one == other).count();
     let excerpt = |text: &str| -> String {
         text.chars().skip(same.saturating_sub(EXCERPT / 2)).take(EXCERPT * 2).collect()
@@ -108,13 +123,14 @@ fn check_link(page: &mut TestPage) -> Result<(), String> {
         plain: Some(model.plain),
         ..Place::Run(model.text()).into()
     };
-    let theirs = storage::testing::elsewhere(|| {
+    let (theirs, state) = storage::testing::elsewhere(|| {
         storage::save("lang", model.lang.tag());
         let mut other = TestPage::start(&address.to_string());
         other.rest();
-        picture_and_result(&other.model)
+        (picture_and_result(&other.model), summary(&other.model))
     });
-    compare(&picture_and_result(model), &theirs).map_err(|error| format!("in a link, {error}"))
+    compare(&picture_and_result(model), &theirs)
+        .map_err(|error| format!("in a link, {error}\n  was: {}\n  now: {state}", summary(model)))
 }
 
 fn picture_and_result(model: &Model) -> String {
@@ -146,7 +162,13 @@ impl Work {
             .user_interventions()
             .into_iter()
             .filter(|_| is_at_work && model.playback.end().is_none());
-        let actions = own.map(|done| model.session.line(&done.action)).collect();
+        // A run's text describes a message instead of numbering it.
+        let line = |done: &Intervention| {
+            let line = model.session.line(&done.action);
+            let end = done.action.message().and_then(|_| line.find(' ')).unwrap_or(line.len());
+            line[..end].to_owned()
+        };
+        let actions = own.map(line).collect();
         Work { actions, records: model.coursework.records.clone() }
     }
 

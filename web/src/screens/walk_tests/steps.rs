@@ -11,8 +11,10 @@ use crate::model::activity::Act;
 use crate::model::{ActMsg, Model, PageMsg, RunMsg, TimeMsg};
 use crate::run::select::{Ask, Selection, WindowPoint};
 use crate::screens::AppMsg;
+use crate::screens::export::ExportMsg;
 use crate::screens::plan::{Entry, PlanEditorMsg};
 use crate::screens::test_page::screen::Control;
+use kraftscope_core::beats::Subject;
 
 const KEYS: [&str; 16] = [
     "ArrowRight",
@@ -36,6 +38,7 @@ const TYPED: [&str; 4] = ["2", "orders", "Is 2*3 enough?", "副本"];
 const HOMEWORK: &str = "task 5\ntitle Week 1\nitem lesson 03-leader-dies\nitem challenge 02\n";
 /// The number of steps that a user takes at once, before anything is checked.
 const MAX_PRESSES: u32 = 3;
+const MAX_SCENES: usize = 4;
 
 impl Walk {
     /// Goes from a start's link to its activity.
@@ -81,7 +84,8 @@ impl Walk {
                 self.key(key)
             }
             30..35 => self.touch_picture(),
-            35 | 36 => self.what_if(),
+            35 => self.what_if(),
+            36 => self.scene(),
             37 => {
                 self.log.push("Back".to_owned());
                 self.page.back();
@@ -110,8 +114,10 @@ impl Walk {
     /// Uses a control. Those of the header and of long lists are many, so they are chosen less often than the others.
     fn control(&mut self) -> Option<AppMsg> {
         let mut kinds: Vec<(String, Vec<AppMsg>)> = Vec::new();
-        for control in self.page.render().controls {
+        for control in self.reachable_controls() {
             let msg = match control {
+                // A package needs the built page.
+                Control::Button(AppMsg::Export(ExportMsg::Scorm(..))) => continue,
                 Control::Button(msg) => msg,
                 Control::Field(make) => make(self.pick(&TYPED)?.to_owned()),
             };
@@ -128,6 +134,22 @@ impl Walk {
         }
         let (_, all) = self.pick(&kinds)?;
         self.pick(&all)
+    }
+
+    /// The page's controls, or only those of a dialog that covers it.
+    fn reachable_controls(&mut self) -> Vec<Control> {
+        let mut controls = self.page.render().controls;
+        if let Some(dialog) = self.page.model.overlay.take_if(|overlay| overlay.is_modal()) {
+            let example = |control: &Control| match control {
+                Control::Button(msg) => msg.clone(),
+                Control::Field(make) => make(String::new()),
+            };
+            let covered = Vec::from_iter(self.page.render().controls.iter().map(example));
+            self.page.model.overlay = Some(dialog);
+            controls.retain(|control| !covered.contains(&example(control)));
+            controls.push(Control::Button(PageMsg::Close.into()));
+        }
+        controls
     }
 
     fn key(&self, key: &str) -> Option<AppMsg> {
@@ -161,6 +183,14 @@ impl Walk {
             _ => menu::of(target, model).first,
         };
         Some(self.pick(&items)?.msg().into())
+    }
+
+    fn scene(&mut self) -> Option<AppMsg> {
+        let model = &self.page.model;
+        let is_offered = model.may_choose_scene() && model.page.is_none() && model.overlay.is_none();
+        let scenes = Subject::choices(&model.session.view(), MAX_SCENES);
+        let name = self.pick(&scenes)?.show(&self.page.model.session.names());
+        is_offered.then(|| PageMsg::Scene(name).into())
     }
 
     fn what_if(&mut self) -> Option<AppMsg> {

@@ -166,7 +166,10 @@ impl Model {
         if playlist.script.is_none() {
             // A step of another scene can end at the same time, but with another event.
             let shown = self.shown_position();
-            let index = steps.rposition(|step| step.beat().is_some_and(|beat| beat.to.time == shown.time));
+            let exact = steps.clone().rposition(|step| step.beat().is_some_and(|beat| beat.to == shown));
+            let index = exact.or_else(|| {
+                steps.rposition(|step| step.beat().is_some_and(|beat| beat.to.time == shown.time))
+            });
             if let Some(index) = index.filter(|_| shown > playlist.start) {
                 self.show_step(index);
             }

@@ -128,6 +128,7 @@ impl Model {
             }
         }
         let is_exact = self.reel.is_recall_exact;
+        let (finder, stretch) = recall.options();
         let shot = recall.into_shot(&self.session);
         let next = self.session.event().next();
         if shot.as_ref().is_some_and(|shot| experiment::maybe_show_short_lapse(self, shot.beat.to, next)) {
@@ -136,7 +137,9 @@ impl Model {
         if let Some(shot) = shot
             && (!is_exact || shot.beat.to.event == self.session.event())
         {
+            let from = shot.beat.from;
             self.stage.reel.show_past(&mut self.stage.playback, shot);
+            self.reel.record_search((from, finder, stretch));
         }
         self.announce(Report::Recalled);
         if is_exact && let Some(shot) = self.stage.reel.shot() {

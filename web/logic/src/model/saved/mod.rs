@@ -196,9 +196,9 @@ impl Model {
     /// # Errors
     /// Returns a message if the run's text is invalid.
     pub fn restored(saved: &SavedPage, lang: Lang, theme: Theme) -> Result<Model, String> {
-        let (session, reading) = Session::begin(&saved.own.run)?;
+        let (session, _) = Session::begin(&saved.own.run)?;
         let mut model = Model::new(session, lang, theme);
-        model.load_stage(reading, saved.own.clone());
+        model.defer_stage(saved.own.clone());
         model.restore_shell(saved);
         Ok(model)
     }

@@ -8,7 +8,7 @@ use crate::model::filter::{Filter, SavedFilter};
 use crate::model::job::Job;
 use crate::model::message::{MessageCard, SavedMessage};
 use crate::model::panels::Panels;
-use crate::model::sequence::{KEYWORD, split_view_name};
+use crate::model::sequence::{KEYWORD, SavedEpisodes, split_view_name};
 use crate::model::stage::Stage;
 use crate::model::why::Fold;
 use crate::run::reel::SavedBeat;
@@ -16,7 +16,6 @@ use crate::run::select::Selection;
 use crate::run::session::{Session, SessionExtras, has_actions};
 use kraftscope_core::account::Track;
 use kraftscope_core::beats::Subject;
-use kraftscope_core::history::ScriptRunner;
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::time::Time;
 use kraftscope_messages::demonstration::Moment;
@@ -53,6 +52,7 @@ pub(in crate::model) struct SavedView {
     welcome: bool,
     zoomed: bool,
     hides_values: bool,
+    episodes: Option<SavedEpisodes>,
     shows_beside: bool,
     panels: Panels,
     selected: Option<Selection>,
@@ -169,6 +169,7 @@ impl Model {
             // These are caches, or steps on the way to the stage above.
             discovery: _,
             conversion: _,
+            lacks_run: _,
             wanted_explanation: _,
         } = &self.stage;
         if let Some(restoring) = restoring {
@@ -188,6 +189,7 @@ impl Model {
             welcome: *welcome,
             zoomed: *zoomed,
             hides_values: sequence_view.hides_values,
+            episodes: self.save_episodes(),
             shows_beside: beside.as_ref().is_some_and(|beside| beside.is_shown),
             panels: panels.clone(),
             // A message and a timer are selected only while their menu is open.
@@ -217,12 +219,36 @@ impl Model {
         }
     }
 
-    /// Has the frame loop load a stored stage. The open session has just begun its run, and `reading` has the rest.
-    pub(in crate::model) fn load_stage(&mut self, reading: ScriptRunner, saved: SavedStage) {
+    /// Makes the open stage stand for a stored one, whose run is loaded when it is first shown.
+    pub(in crate::model) fn defer_stage(&mut self, saved: SavedStage) {
         self.playback.pause();
-        self.follow();
-        self.job = Some(Job::Read(Box::new(reading), saved.run.clone()));
         self.await_stage(saved);
+        self.lacks_run = true;
+    }
+
+    /// Starts to load that run, unless it is there or on its way.
+    pub fn load_stored_run(&mut self) {
+        let Some(stored) = self.restoring.as_ref().filter(|_| self.lacks_run && self.job.is_none()) else {
+            return;
+        };
+        let text = stored.run.clone();
+        match Session::begin(&text) {
+            Ok((session, reading)) => {
+                self.session = session;
+                self.follow();
+                self.begin_job(Job::Read(Box::new(reading), text));
+            }
+            Err(what) => {
+                self.abandon_restoring();
+                self.not_loaded(what);
+            }
+        }
+    }
+
+    /// Takes away the stage that is awaited, for a screen that has to fetch another run first.
+    pub fn take_awaited_stage(&mut self) -> Option<SavedStage> {
+        let is_derived = !self.lacks_run && self.job.is_none();
+        self.restoring.take_if(|_| is_derived).map(|stage| *stage)
     }
 
     /// Shows a stored stage as soon as the activity has put its run there.
@@ -233,14 +259,12 @@ impl Model {
         self.restoring = Some(Box::new(saved));
     }
 
-    /// Whether the job is loading a run for [`Model::load_stage`].
-    pub(in crate::model) fn is_loading_stored_run(&self) -> bool {
-        self.restoring.as_ref().is_some_and(|saved| !saved.run.is_empty())
-    }
-
     /// Shows the stage that is awaited, if its run is there.
     pub fn continue_restoring(&mut self) {
-        if self.job.is_some() || !self.activity.has_run() {
+        if !self.assets.is_waiting() {
+            self.load_stored_run();
+        }
+        if self.job.is_some() || self.lacks_run || !self.activity.has_run() {
             return;
         }
         let Some(saved) = self.restoring.take() else { return };
@@ -275,6 +299,9 @@ impl Model {
         }
         self.zoomed = view.zoomed;
         self.sequence_view.hides_values = view.hides_values;
+        if let Some(episodes) = &view.episodes {
+            self.restore_episodes(episodes);
+        }
         if let Some(beside) = &mut self.beside {
             beside.is_shown = view.shows_beside;
         }

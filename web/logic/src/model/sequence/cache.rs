@@ -9,11 +9,14 @@ use kraftscope_core::world::words::Names;
 use kraftscope_scenes::sequence::{self, Episode, Horizon, Sequence};
 use kraftscope_scenes::{Stage, Viewer};
 use kraftscope_words::Sign;
+use serde::{Deserialize, Serialize};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// How many rows one click on a fold adds.
 const UNFOLDED_ROWS: usize = 100;
+/// How many of those clicks a reload repeats.
+const MAX_RESTORED_UNFOLDINGS: usize = 10;
 
 /// An episode that is folded to one line.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,6 +58,14 @@ struct Key {
     lang: Lang,
 }
 
+/// What the open sequence was built from. It depends on how the cursor has got where it is.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(in crate::model) struct SavedEpisodes {
+    subject: String,
+    event: u64,
+    rows: usize,
+}
+
 impl Cache {
     pub(super) fn allow_refresh(&self) {
         self.is_refresh_due.set(true);
@@ -90,15 +101,19 @@ impl Model {
 
     /// Finds and keeps the episodes up to this event.
     pub(super) fn load_episodes(&self, event: StepId) -> Episodes {
-        let history = self.session.history();
-        let horizon = self.horizon();
-        let past = self.session.past();
-        let cached = self.cached_episodes().filter(|cached| cached.past == past);
+        let cached = self.cached_episodes().filter(|cached| cached.past == self.session.past());
         // While the sequence of a scene of many partitions is shown, only an action changes its subject.
         let subject = match &cached {
             Some(cached) if self.sequence_view.is_open => cached.subject,
-            _ => sequence::subject_at_cursor(history, self.subject()),
+            _ => sequence::subject_at_cursor(self.session.history(), self.subject()),
         };
+        self.build_episodes(subject, event, cached)
+    }
+
+    fn build_episodes(&self, subject: Subject, event: StepId, cached: Option<Episodes>) -> Episodes {
+        let history = self.session.history();
+        let horizon = self.horizon();
+        let past = self.session.past();
         let mut found = sequence::episodes_until(history, subject, event, horizon);
         let is_recap = self.profile().card.is_some_and(|(lesson, card)| lesson.has_recap(card));
         let build = if is_recap { Sequence::recap } else { Sequence::new };
@@ -113,6 +128,26 @@ impl Model {
         let episodes = Episodes { subject, current, earlier, event, horizon, past, key: self.episodes_key() };
         self.sequence_view.cache.episodes.replace(Some(episodes.clone()));
         episodes
+    }
+
+    pub(in crate::model) fn save_episodes(&self) -> Option<SavedEpisodes> {
+        let episodes =
+            self.cached_episodes().filter(|it| self.sequence_view.is_open && self.is_same_run(it))?;
+        let rows = episodes.current.map_or(0, |sequence| sequence.rows.len());
+        Some(SavedEpisodes {
+            subject: episodes.subject.show(&self.session.names()),
+            event: episodes.event.0,
+            rows,
+        })
+    }
+
+    pub(in crate::model) fn restore_episodes(&mut self, saved: &SavedEpisodes) {
+        let Ok(subject) = Subject::parse(&saved.subject, &self.session.names()) else { return };
+        let episodes = self.build_episodes(subject, StepId(saved.event).min(self.session.end()), None);
+        let rows = episodes.current.map_or(saved.rows, |sequence| sequence.rows.len());
+        for _ in 0..saved.rows.saturating_sub(rows).div_ceil(UNFOLDED_ROWS).min(MAX_RESTORED_UNFOLDINGS) {
+            self.unfold_episode();
+        }
     }
 
     /// Shows more rows of the current episode. Those above its fold keep their numbers.

@@ -10,6 +10,7 @@ mod cache;
 mod rows;
 
 pub use cache::EarlierEpisode;
+pub(super) use cache::SavedEpisodes;
 
 pub use rows::ROW_MS;
 

@@ -134,14 +134,14 @@ impl Model {
 
     /// Makes a stored run the user's own.
     pub fn show_stored_run(&mut self, stage: SavedStage) {
-        let (session, reading) = match Session::begin(&stage.run) {
-            Ok(begun) => begun,
+        let session = match Session::begin(&stage.run) {
+            Ok((session, _)) => session,
             Err(what) => return drop(self.not_loaded(what)),
         };
         self.leave_all();
         self.replace_session(session);
         self.overlay = None;
-        self.load_stage(reading, stage);
-        self.advance_job();
+        self.defer_stage(stage);
+        self.load_stored_run();
     }
 }

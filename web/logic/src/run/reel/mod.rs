@@ -22,6 +22,7 @@ use kraftscope_core::time::Time;
 pub use kraftscope_scenes::caption;
 use kraftscope_scenes::{Snapshot, hold_millis, motion_millis, states_result, time_at};
 use playlist::Playlist;
+use std::collections::VecDeque;
 use std::rc::Rc;
 use std::task::Poll;
 
@@ -138,6 +139,10 @@ pub struct Reel {
     /// How long the beat's last frame has been held, in milliseconds.
     held: f64,
     trail: Vec<Rc<Beat>>,
+    /// How the latest beats were found, so that a reload finds the same: the start and the options of each search.
+    searches: VecDeque<(Position, Finder, Stretch)>,
+    /// The beat that a reload has shown, which has no such search.
+    restored: Option<SavedBeat>,
     search: Option<Preparation>,
 }
 
@@ -315,6 +320,7 @@ impl Reel {
         {
             *ends = Rc::new((ends.0.clone(), session.snapshot_of(&after, self.subject)));
             self.last_search = Some((beat.from, finder, stretch));
+            self.searches.extend(self.last_search);
             shot.beat = beat.into();
         }
     }
@@ -343,6 +349,9 @@ impl Reel {
     /// Shows a beat that starts at the cursor.
     pub(crate) fn start(&mut self, beat: Beat, ends: Option<(Snapshot, Snapshot)>) {
         self.recall = None;
+        if let Some(search) = self.last_search.filter(|(from, ..)| *from == beat.from) {
+            self.record_search(search);
+        }
         self.previous = self.shot.take();
         match &self.previous {
             Some(last) if last.beat.to == beat.from => self.trail.push(Rc::clone(&last.beat)),
@@ -381,6 +390,9 @@ impl Reel {
                 Some(floor) => finder.between(session.history(), (floor, until), workload),
                 None => finder.before(session.history(), until, workload),
             };
+            for beat in &beats {
+                self.record_search((beat.from, finder, Stretch { until: Some(until), workload }));
+            }
             self.trail = beats.into_iter().map(Rc::new).collect();
         }
         let beats = std::mem::take(&mut self.trail);

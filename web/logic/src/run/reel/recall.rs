@@ -76,6 +76,11 @@ impl Recall {
         Recall { finder, stretch, floor, cursor, round: 0, attempt: None, is_done: false }
     }
 
+    /// How it finds each beat.
+    pub(crate) const fn options(&self) -> (Finder, Stretch) {
+        (self.finder, self.stretch)
+    }
+
     /// Simulates at most `events` events. Returns whether the search is over.
     pub(crate) fn advance(&mut self, history: &History, events: u64) -> bool {
         if self.is_done {

@@ -1,8 +1,8 @@
 //! The beat on the screen, as it is stored.
 
-use super::{Reel, Timing};
+use super::{MAX_TRAIL_BEATS, Reel, Timing};
 use crate::run::session::Session;
-use kraftscope_core::beats::{Beat, Finder, Stretch};
+use kraftscope_core::beats::{Beat, Finder, Position, Stretch};
 use kraftscope_messages::demonstration::BeatSearch;
 use serde::{Deserialize, Serialize};
 
@@ -33,15 +33,26 @@ impl Reel {
     /// The beat on the screen. `usual` is the search to assume for one that playback has not found itself.
     pub(crate) fn save(&self, session: &Session, usual: (Finder, Stretch)) -> Option<SavedBeat> {
         let shot = self.shot.as_ref()?;
-        let own = self.last_search.filter(|(from, ..)| *from == shot.beat.from);
+        let own = self.searches.iter().copied().rfind(|(from, ..)| *from == shot.beat.from);
         let (finder, stretch) = own.map_or(usual, |(_, finder, stretch)| (finder, stretch));
-        let search = BeatSearch::of(&shot.beat, finder, stretch, session.key_records());
+        let restored = self.restored.as_ref().filter(|saved| own.is_none() && saved.is(&shot.beat));
+        let found = || BeatSearch::of(&shot.beat, finder, stretch, session.key_records());
+        let search = restored.map_or_else(found, |saved| saved.search.clone());
         let is_caption_last = self.timing.filter(|_| self.is_moving()).map(|timing| timing.is_caption_last);
         Some(SavedBeat { search, progress: shot.progress.to_bits(), is_caption_last })
     }
 
+    /// Notes how the beat that starts at a position was found.
+    pub(crate) fn record_search(&mut self, search: (Position, Finder, Stretch)) {
+        if self.searches.len() > MAX_TRAIL_BEATS {
+            self.searches.pop_front();
+        }
+        self.searches.push_back(search);
+    }
+
     /// Moves the beat that has just started to its stored frame. The cursor must already be there.
     pub(crate) fn set_progress(&mut self, session: &Session, saved: &SavedBeat) {
+        self.restored = Some(saved.clone());
         let Some(shot) = &mut self.shot else { return };
         let progress = f64::from_bits(saved.progress);
         shot.progress = if (0.0..1.0).contains(&progress) { progress } else { 1.0 };
