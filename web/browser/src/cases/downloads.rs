@@ -105,8 +105,8 @@ fn opens_links(page: &mut Page) -> Result<()> {
     interrupt(page, &host, ("glossary/en.md", Fault::Dropped), || {
         page.run("location.hash = arguments[0]", &[json!(link)])?;
         expect_notice(page, "glossary/en.md", Fault::Dropped)?;
-        page.run("localStorage.removeItem('kraftscope.session'); kraftscope.play()", &[])?;
-        page.wait_long_until("localStorage['kraftscope.session']")?;
+        page.run("localStorage.removeItem('kraftscope.frames'); kraftscope.play()", &[])?;
+        page.wait_long_until("localStorage['kraftscope.frames']")?;
         expect_link(page, link)
     })?;
     appears(page, "lesson")?;

@@ -42,7 +42,7 @@ fn embeds(page: &mut Page) -> Result<()> {
     // A page saves its run on unload at the latest.
     page.run("document.querySelectorAll('kraft-scope, iframe').forEach((frame) => frame.remove())", &[])?;
     let after = page.js_text(kept)?;
-    ensure!(own.contains("kraftscope.session") && own == after, "what the reader had is now: {after}");
+    ensure!(own.contains("kraftscope.frames") && own == after, "what the reader had is now: {after}");
     Ok(())
 }
 

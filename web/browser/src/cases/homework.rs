@@ -150,7 +150,7 @@ fn goes_round(page: &mut Page) -> Result<()> {
     // The item that was open has the focus, and the lesson is above it.
     page.press(&["Shift+Tab", "Enter"])?;
     shows(page, "to-homework", "1/6")?;
-    page.wait_until("sessionStorage.getItem('kraftscope.lesson')?.startsWith('04-isr')")?;
+    page.wait_until("JSON.parse(sessionStorage['kraftscope.frames'] ?? null)?.place.frames[0]?.activity.state.chapter === '04-isr'")?;
     page.reload()?;
     shows(page, "to-homework", "1/6")?;
     take_lesson(page)?;

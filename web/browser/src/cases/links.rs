@@ -46,7 +46,7 @@ fn checks_later(page: &mut Page) -> Result<()> {
 /// The page saves the run on unload, even right after a change.
 fn reloads_at_once(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause(); kraftscope.until('acked >= 3')", &[])?;
-    page.wait_until("localStorage.getItem('kraftscope.session') === kraftscope.text()")?;
+    page.wait_until(super::storage::KEPT)?;
     page.run("kraftscope.act('crash broker-2'); kraftscope.seek(kraftscope.view().event + 60)", &[])?;
     let before = page.js_text("kraftscope.digest()")?;
     page.reload()?;
@@ -130,7 +130,7 @@ fn at_card(card: u32) -> String {
 /// A link to something unknown shows an error and keeps the user's run.
 fn keeps_ones_run(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause(); kraftscope.until('acked >= 3'); kraftscope.act('crash broker-2')", &[])?;
-    page.wait_until("localStorage.getItem('kraftscope.session') === kraftscope.text()")?;
+    page.wait_until(super::storage::KEPT)?;
     let own = page.js_text("kraftscope.digest()")?;
     for fragment in ["quiz=7", "lesson=99-nothing", "challenge=nothing", "run=AAAA"] {
         page.run(&format!("location.hash = '{fragment}'"), &[])?;
@@ -152,7 +152,7 @@ fn keeps_early_link(page: &mut Page) -> Result<()> {
             const store = Storage.prototype.setItem;
             Storage.prototype.setItem = function (key, value) {
                 store.call(this, key, value);
-                if (key !== 'kraftscope.session') return;
+                if (key !== 'kraftscope.frames') return;
                 Storage.prototype.setItem = store;
                 location.hash = 'lesson=01-partition';
             };

@@ -88,6 +88,7 @@ mod tasks;
 mod texts;
 mod verdict;
 mod viewpoint;
+mod walks;
 mod welcome;
 mod whiteboard;
 mod why;
@@ -134,6 +135,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("script_api", script_api::CASES),
     ("links", links::CASES),
     ("storage", storage::CASES),
+    ("walks", walks::CASES),
     ("backup", backup::CASES),
     ("embed", embed::CASES),
     ("offline", offline::CASES),

@@ -468,7 +468,7 @@ fn continues(page: &mut Page) -> Result<()> {
     click(page, "item-challenge-02-another-leader")?;
     page.wait_long_until("find('challenge')")?;
     page.run("page.kraftscope.act('crash broker-1')", &[])?;
-    page.wait_until("Object.keys(localStorage).some((key) => key.includes('unfinished'))")?;
+    page.wait_until("Object.keys(localStorage).some((key) => /runs$/.test(key))")?;
     click(page, "to-homework")?;
     shows(page, "homework-progress", "0 of 3 done")?;
     leave(page)?;

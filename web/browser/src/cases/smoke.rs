@@ -84,7 +84,7 @@ fn names_lockdown_mode(page: &mut Page) -> Result<()> {
 fn shows_a_panic(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
     page.run("kraftscope.pause(); kraftscope.act('crash broker-2')", &[])?;
-    page.wait_until("localStorage.getItem('kraftscope.session') === kraftscope.text()")?;
+    page.wait_until(super::storage::KEPT)?;
     // Yew panics if it cannot set an attribute.
     let fail_in_dialogs = "const { setAttribute } = Element.prototype;
         Element.prototype.setAttribute = function (name, value) {

@@ -25,7 +25,8 @@ pub(super) const CASES: &[Case] = &[
 const DIGEST: &str = "kraftscope.digest()";
 /// A run with a user action in it.
 const OWN: &str = "kraftscope.pause(); kraftscope.until('acked >= 3'); kraftscope.act('crash broker-2')";
-const KEPT: &str = "localStorage.getItem('kraftscope.session') === kraftscope.text()";
+/// Whether the next tab would start with the displayed run.
+pub(super) const KEPT: &str = "localStorage['kraftscope.frames']?.includes(JSON.stringify(kraftscope.text()))";
 const UNKEPT: &str =
     "!!document.querySelector('[data-testid=notice]')?.innerText.includes('cannot save your work')";
 
@@ -82,7 +83,7 @@ fn full_storage(page: &mut Page) -> Result<()> {
     page.wait_until(UNKEPT)?;
     page.click("notice-dismiss")?;
     page.run("kraftscope.act('crash broker-3')", &[])?;
-    page.wait_until("sessionStorage.getItem('kraftscope.session') === kraftscope.text()")?;
+    page.wait_until(&KEPT.replace("localStorage", "sessionStorage"))?;
     ensure!(page.js(UNKEPT)? == false, "it is said again");
     let own = page.js_text(DIGEST)?;
     page.reload()?;

@@ -97,7 +97,7 @@ fn goes_round(page: &mut Page) -> Result<()> {
         "it is not solved"
     );
     // A reload keeps the task and the run.
-    page.wait_until("localStorage.getItem('kraftscope.session') === kraftscope.text()")?;
+    page.wait_until(super::storage::KEPT)?;
     page.reload()?;
     page.wait_until("document.querySelector('[data-testid=challenge]')?.dataset.solved === 'true'")?;
     // The next student at the same computer.
