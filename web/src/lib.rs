@@ -18,9 +18,7 @@
 //! [`platform`] wraps browser APIs. [`store`] owns the model and the screens, runs the frame loop and performs the
 //! effects of an update. [`view`] draws the shell, and [`bridge`] connects all of it to JavaScript.
 
-pub use kraftscope_logic::{address, i18n, model, run, why};
-
-pub mod activities;
+pub use kraftscope_logic::{activities, address, i18n, model, run, why};
 
 pub mod input;
 

@@ -13,3 +13,5 @@ pub mod address;
 pub mod why;
 
 pub mod model;
+
+pub mod activities;

@@ -9,6 +9,7 @@ mod export;
 mod homework;
 mod job;
 mod link;
+mod menus;
 mod navigation;
 mod run;
 mod sequence;

@@ -1,5 +1,5 @@
 //! The state of the dialog that creates a challenge from the user's run. Its view is
-//! `activities/challenge/view/authoring.rs`.
+//! `view/activities/challenge/authoring.rs`.
 
 use super::Context;
 use super::drafts::{DraftMsg, Kind, OpenDraft};

@@ -14,15 +14,13 @@ use super::toolbar::toolbar;
 use super::transport::transport;
 use super::warnings::Warnings;
 use super::{cards, staging, viewpoint, welcome};
-use crate::activities::answer_story::{self, StoryState};
-use crate::activities::challenge::view::challenge_view;
+use crate::activities::answer_story::StoryState;
 use crate::activities::compare;
-use crate::activities::consequence::{self, ConsequenceState};
-use crate::activities::drawn::{self, DrawnState};
+use crate::activities::consequence::ConsequenceState;
+use crate::activities::drawn::DrawnState;
 use crate::activities::exercise::ExerciseState;
-use crate::activities::present::view::{lecture, remote};
-use crate::activities::visit::{self, VisitState};
-use crate::activities::{demonstration, exercise, lesson, live, what_if};
+use crate::activities::visit::VisitState;
+use crate::activities::{demonstration, exercise};
 use crate::address::Page;
 use crate::i18n::words::Words;
 use crate::i18n::{actions, sentence, tr};
@@ -33,6 +31,9 @@ use crate::run::select::Ask;
 use crate::run::session::Session;
 use crate::screens::{self, Screens};
 use crate::store::Store;
+use crate::view::activities;
+use crate::view::activities::challenge::challenge_view;
+use crate::view::activities::present::{lecture, remote};
 use crate::widgets::memo::memo;
 use crate::widgets::{DialogError, live_region};
 use kraftscope_core::explain;
@@ -133,15 +134,15 @@ impl App {
             },
             (Some(page), _) => plain("is-page", self.page(page, model, screens)),
             _ if let Some(state) = model.activity.get::<VisitState>() => {
-                self.replay(model, visit::view::strip(model, state, send))
+                self.replay(model, activities::visit::strip(model, state, send))
             }
             _ if let Some(state) = model.activity.get::<ConsequenceState>() => {
-                self.replay(model, consequence::view::strip(model, state, send))
+                self.replay(model, activities::consequence::strip(model, state, send))
             }
             _ if let Some(state) =
                 model.activity.get::<DrawnState>().filter(|it| it.continuation.is_answer()) =>
             {
-                self.replay(model, drawn::view::strip(model, state, send))
+                self.replay(model, activities::drawn::strip(model, state, send))
             }
             (_, Some(_)) if model.shows_checklist() => {
                 plain("", screens::homework::view(&screens.homework, model, send))
@@ -237,9 +238,9 @@ impl App {
         let footer = html! {
             <>
                 if model.shows_dock() { <Dock {lang} state={dock::of(model, tab())} send={send.clone()} /> }
-                { live::view::status(model, send) }
+                { activities::live::status(model, send) }
                 { journey(model, send) }
-                { lesson::view::card(model, &self.send) }
+                { activities::lesson::card(model, &self.send) }
                 { transport(model, narration, send) }
             </>
         };
@@ -253,9 +254,9 @@ impl App {
     /// The first screen, or a lesson.
     fn quiet(&self, model: &Model) -> Body {
         let card = || {
-            what_if::view::card(model, &self.send)
-                .or_else(|| answer_story::view::card(model, &self.send))
-                .unwrap_or_else(|| lesson::view::card(model, &self.send))
+            activities::what_if::card(model, &self.send)
+                .or_else(|| activities::answer_story::card(model, &self.send))
+                .unwrap_or_else(|| activities::lesson::card(model, &self.send))
         };
         let (look, intro, words) = match model.welcome {
             true => ("is-quiet", welcome::intro(model), welcome::welcome(model, &self.send)),
@@ -342,12 +343,19 @@ impl App {
 
     fn stage(&self, model: &Model) -> Html {
         if let Some(form) = model.form() {
-            return what_if::view::framed(visit::view::form(form, model, &self.send), model, &self.send);
+            return activities::what_if::framed(
+                activities::visit::form(form, model, &self.send),
+                model,
+                &self.send,
+            );
         }
         if let Some(chart) = demonstration::chart(model) {
-            return demonstration::view::framed(visit::view::form(chart.into(), model, &self.send), model);
+            return activities::demonstration::framed(
+                activities::visit::form(chart.into(), model, &self.send),
+                model,
+            );
         }
-        if let Some(chart) = lesson::view::chart::stage(model) {
+        if let Some(chart) = activities::lesson::chart::stage(model) {
             return chart;
         }
         let stage = if model.shows_sequence() {
@@ -356,14 +364,14 @@ impl App {
             staging::stage(model, &self.send, &self.ask)
         };
         if let Some(story) = model.activity.get::<StoryState>() {
-            return answer_story::view::framed(stage, model, story);
+            return activities::answer_story::framed(stage, model, story);
         }
-        let stage = consequence::view::marked(viewpoint::framed(stage, model, &self.send), model);
+        let stage = activities::consequence::marked(viewpoint::framed(stage, model, &self.send), model);
         let stage = super::old_release::framed(stage, model);
-        let stage = compare::view::framed(stage, model, &self.send);
-        let stage = drawn::view::framed(stage, model, &self.send);
-        let stage = demonstration::view::framed(stage, model);
-        cards::beside(what_if::view::framed(stage, model, &self.send), model, &self.send)
+        let stage = activities::compare::framed(stage, model, &self.send);
+        let stage = activities::drawn::framed(stage, model, &self.send);
+        let stage = activities::demonstration::framed(stage, model);
+        cards::beside(activities::what_if::framed(stage, model, &self.send), model, &self.send)
     }
 
     fn inspector(&self, model: &Model, warnings: &Rc<Vec<String>>) -> Html {

@@ -1,6 +1,7 @@
 //! Components. Most are pure functions of their props; the timeline and some dialogs also read the store. They never
 //! use `web_sys` directly; browser access goes through `platform`.
 
+pub mod activities;
 pub mod app;
 pub mod caption;
 pub mod card_header;

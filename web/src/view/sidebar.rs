@@ -1,10 +1,10 @@
 //! The sidebar: the current challenge, the open claim, or the cluster configuration.
 
 use super::props::Dispatcher;
-use crate::activities::{challenge, claim};
 use crate::i18n::tr;
 use crate::model::{Model, PageMsg};
 use crate::screens::setup::{self, Setup};
+use crate::view::activities;
 use crate::widgets::icon::icon;
 use yew::prelude::*;
 
@@ -14,7 +14,7 @@ pub(crate) fn sidebar(model: &Model, setup: &Setup, send: &Dispatcher) -> Html {
         return Html::default();
     }
     let lang = model.lang;
-    let card = challenge::view::card(model, send).or_else(|| claim::view::card(model, send));
+    let card = activities::challenge::card(model, send).or_else(|| activities::claim::card(model, send));
     let content = card.unwrap_or_else(|| setup::view(setup, model, send));
     html! {
         <aside class="side left" data-testid="left" aria-label={tr(lang, "left.label")}>

@@ -263,17 +263,4 @@ mod tests {
         playback.finish();
         assert_eq!((playback.end(), reports(&mut playback)), (None, vec![Report::Finished]));
     }
-
-    #[test]
-    fn an_excursion_returns_to_the_end_and_the_stop_of_its_origin() {
-        let mut playback = playing();
-        playback.limit_to(LATER.event);
-        playback.stop(HERE);
-        let suspended = playback.suspend();
-        assert_eq!((playback.end(), playback.resumes_at(HERE)), (None, false));
-        playback.play();
-        playback.restore(&suspended);
-        assert_eq!((playback.state, playback.end()), (State::Paused, Some(LATER.event)));
-        assert!(playback.resumes_at(HERE));
-    }
 }

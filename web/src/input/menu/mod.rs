@@ -8,6 +8,7 @@ mod clients;
 #[cfg(test)]
 mod experiment_tests;
 mod faults;
+mod lesson;
 mod limits;
 mod links;
 mod message;

@@ -1,7 +1,7 @@
 //! Limits a menu to the actions that fit the open challenge or lesson.
 
 use super::Item;
-use crate::activities::lesson::menu::in_lesson;
+use super::lesson::in_lesson;
 use crate::model::Model;
 use crate::run::select::Selection;
 use kraftscope_tutorials::{Clickable, action_kind};

@@ -1,5 +1,4 @@
 use super::*;
-use crate::activities::challenge::view::authoring;
 use crate::model::{ActMsg, Overlay, PageMsg, RunMsg, TimeMsg};
 use crate::platform::storage::testing::{self, IS_FULL, Tab};
 use crate::screens::assign::{self, AssignMsg};
@@ -12,6 +11,7 @@ use crate::screens::plan::{self, PlanEditorMsg};
 use crate::screens::test_page::TestPage;
 use crate::screens::whiteboard::{self, BoardMsg};
 use crate::screens::{Input, Link, Screens};
+use crate::view::activities::challenge::authoring;
 use kraftscope_messages::files::File;
 use yew::{Callback, Html};
 

@@ -13,10 +13,10 @@ pub(crate) use branches::{branch_button, branch_label};
 pub(crate) use popup::popup_button;
 
 use super::props::Dispatcher;
-use crate::activities::challenge::view::authoring;
 use crate::i18n::Lang;
 use crate::model::{Model, Overlay, PageMsg};
 use crate::screens::{Screens, audience, backup, import, search, whiteboard};
+use crate::view::activities::challenge::authoring;
 use crate::widgets::dialog;
 use crate::widgets::memo::memo;
 use yew::prelude::*;
@@ -42,7 +42,7 @@ pub(crate) fn over(model: &Model, screens: &Screens, send: &Dispatcher) -> Html 
         Overlay::Code => audience::code_view(&screens.audience, lang, &send),
         Overlay::Hands => audience::hands_view(&screens.audience, lang, &send),
         Overlay::Make => authoring::view(&screens.challenge_draft, model, &send),
-        Overlay::WhatIfs => crate::activities::what_if::view::list(model, &send),
+        Overlay::WhatIfs => crate::view::activities::what_if::list(model, &send),
         Overlay::Help => help::help(lang, &send),
         Overlay::Copy(text) => copy::by_hand(lang, text, &send),
         Overlay::Share(link) if model.shows_whiteboard() => {

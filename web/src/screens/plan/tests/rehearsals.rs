@@ -2,9 +2,10 @@
 
 use super::*;
 use crate::activities::demonstration;
-use crate::activities::what_if::{self, WhatIfMsg, what_if_offers};
+use crate::activities::what_if::{WhatIfMsg, what_if_offers};
 use crate::model::experiment;
 use crate::model::{ActMsg, Theme};
+use crate::view::activities;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::NodeId;
 use kraftscope_scenes::{Hit, chart, svg};
@@ -349,7 +350,7 @@ fn a_what_if_in_a_demonstration_says_that_nobody_acts_again() {
     settle(&mut page, PlanEditorMsg::Present(Entry::Step(0)));
     settle(&mut page, ActMsg::Line("crash broker-1".into()));
     settle(&mut page, TimeMsg::ToEnd);
-    let (heading, _) = what_if::view::projected(&page.model).expect("a what-if");
+    let (heading, _) = activities::what_if::projected(&page.model).expect("a what-if");
     assert_eq!(heading, "What-if: the outcome if nobody acts again");
 }
 

@@ -1,0 +1,208 @@
+//! A demonstration in a plan. It shows one stored frame for each press, and an action starts a what-if.
+//!
+//! `rehearsal` records the frames in the sandbox. The worker derives them for a run that was only saved.
+
+mod rehearsal;
+mod timeline;
+
+pub use rehearsal::Rehearsal;
+
+use super::what_if;
+use crate::i18n::caption::{Caption, Phrase};
+use crate::model::activity::{Act, Activity, Hooks, Permissions, Profile};
+use crate::model::beats::find_beat;
+use crate::model::navigation::Section;
+use crate::model::saved::SavedActivity;
+use crate::model::{Effect, Model, Notice, PresentMsg, TimeMsg};
+use crate::run::session::Session;
+use kraftscope_core::beats::{Beat, Subject};
+use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_messages::demonstration::{CaptionPhrase, Demonstration, Frame, MarkedRecord};
+use kraftscope_scenes::Hit;
+use kraftscope_scenes::chart::Chart;
+use kraftscope_words::Sign;
+use std::rc::Rc;
+
+/// The kind under which it is stored.
+pub(crate) const KIND: &str = "demonstration";
+
+/// A demonstration on the stage.
+#[derive(Debug)]
+pub struct DemonstrationState {
+    pub demonstration: Rc<Demonstration>,
+    /// The index of the frame on the screen, whose run the model has.
+    pub index: usize,
+    hidden: Rc<Vec<Sign>>,
+}
+
+impl DemonstrationState {
+    pub fn frame(&self) -> &Frame {
+        &self.demonstration.frames[self.index]
+    }
+}
+
+impl Activity for DemonstrationState {
+    fn permissions(&self, model: &Model) -> Permissions<'_> {
+        Permissions {
+            act: Act::AsWhatIf,
+            close_up: self.frame().view.viewpoint.is_some(),
+            ..Permissions::usual(model)
+        }
+    }
+
+    fn profile(&self) -> Profile<'_> {
+        Profile { is_narrated: true, hidden: Some(&self.hidden), ..Profile::guided(Section::Teach) }
+    }
+
+    fn hooks(&self) -> Hooks {
+        Hooks { on_present, on_time, ..what_if::DIVERTING }
+    }
+
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(KIND, &(&self.demonstration, self.index))
+    }
+
+    fn derives_run(&self) -> bool {
+        true
+    }
+
+    fn caption(&self, _: &Model, _: &Beat, _: Caption) -> Caption {
+        stored_caption(self.frame())
+    }
+
+    fn causes(&self, model: &Model) -> Vec<Hit> {
+        let record = |MarkedRecord { partition, broker, offset }: &MarkedRecord| {
+            let partition = Subject::parse(&format!("partition {partition}"), &model.session.names())
+                .ok()?
+                .partition()?;
+            Some(Hit::Record(partition, NodeId::parse(broker).ok()?, Offset(*offset)))
+        };
+        self.frame().marked.iter().filter_map(record).collect()
+    }
+}
+
+/// Shows a frame at rest. An index beyond the end means the last one.
+pub fn show(model: &mut Model, demonstration: &Rc<Demonstration>, index: usize) {
+    let index = index.min(demonstration.frames.len() - 1);
+    play(model, demonstration, index);
+    model.finish_beat();
+}
+
+/// Opens a stored demonstration at this frame.
+pub(crate) fn restore(model: &mut Model, (demonstration, index): (Rc<Demonstration>, usize)) {
+    if demonstration.frames.get(index).is_some_and(|frame| frame.run < demonstration.runs.len()) {
+        show(model, &demonstration, index);
+    }
+}
+
+/// Starts the motion of a frame.
+pub fn play(model: &mut Model, demonstration: &Rc<Demonstration>, index: usize) {
+    let frame = &demonstration.frames[index];
+    let hidden =
+        Sign::ALL.iter().copied().filter(|sign| frame.view.hidden.iter().any(|word| word == sign.word()));
+    let state = DemonstrationState {
+        demonstration: Rc::clone(demonstration),
+        index,
+        hidden: Rc::new(hidden.collect()),
+    };
+    match model.activity.get_mut::<DemonstrationState>() {
+        Some(open) if Rc::ptr_eq(&open.demonstration, demonstration) && open.frame().run == frame.run => {
+            *open = state
+        }
+        _ => match Session::load(&demonstration.runs[frame.run]) {
+            Ok(session) => model.enter(state, session),
+            Err(what) => return model.notify(Notice::refusal(what)),
+        },
+    }
+    model.reset_view();
+    model.playback.pause();
+    stage(model, frame);
+}
+
+fn stage(model: &mut Model, frame: &Frame) {
+    let at = frame.at.position();
+    model.session.seek(at.event);
+    let subject = Subject::parse(&frame.view.scene, &model.session.names()).unwrap_or(Subject::Cluster);
+    model.reel.subject = subject;
+    model.sequence_view.is_open = frame.view.is_sequence;
+    model.viewpoint = frame.view.viewpoint.as_deref().and_then(|name| NodeId::parse(name).ok());
+    let records = frame.key_records(model.session.history());
+    model.session.set_key_records(records);
+    if let Some(beat) =
+        frame.beat.as_ref().and_then(|search| find_beat(search, model.session.history(), subject, records))
+    {
+        let is_past = beat.to.event < at.event;
+        model.player.jump(beat.from.time);
+        model.stage.reel.start_known(&mut model.stage.session, beat);
+        model.playback.step();
+        if !is_past {
+            return;
+        }
+        model.finish_beat();
+        model.session.seek(at.event);
+        model.stage.reel.extend(&model.stage.session);
+    }
+    model.player.jump(at.time);
+}
+
+/// The caption on the screen, unless it has to wait for the end of the motion.
+pub fn caption(model: &Model) -> Option<Caption> {
+    let state = model.activity.get::<DemonstrationState>()?;
+    (!model.reel.is_caption_pending()).then(|| stored_caption(state.frame()))
+}
+
+/// The chart of a result, if it takes the place of the scene. *Why?* shows the scene instead.
+pub fn chart(model: &Model) -> Option<Chart> {
+    if model.why.is_some() {
+        return None;
+    }
+    timeline::chart(model.activity.get::<DemonstrationState>()?.frame())
+}
+
+/// Whether a demonstration has stopped between two beats.
+pub fn is_still(model: &Model) -> bool {
+    model.activity.get::<DemonstrationState>().is_some() && model.reel.shot().is_none()
+}
+
+/// The caption that the next press shows.
+pub fn coming_sentence(model: &Model) -> Option<String> {
+    let state = model.activity.get::<DemonstrationState>()?;
+    Some(state.demonstration.frames.get(state.index + 1)?.sentence())
+}
+
+fn stored_caption(frame: &Frame) -> Caption {
+    let phrases = frame.phrases.iter().map(|CaptionPhrase { text, is_strong, node }| Phrase {
+        text: text.clone(),
+        strong: *is_strong,
+        node: node.as_deref().and_then(|name| NodeId::parse(name).ok()),
+    });
+    Caption { phrases: phrases.collect(), why: frame.reason.clone() }
+}
+
+fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
+    match msg {
+        PresentMsg::Advance(pressed) | PresentMsg::Back(pressed) if !model.shows_slide() => {
+            on_time(model, pressed)
+        }
+        msg => model.on_present(msg),
+    }
+}
+
+fn on_time(model: &mut Model, msg: TimeMsg) -> Vec<Effect> {
+    let Some(state) = model.activity.get::<DemonstrationState>() else { return Vec::new() };
+    let demonstration = Rc::clone(&state.demonstration);
+    let index = state.index;
+    let last = demonstration.frames.len() - 1;
+    let is_forward = matches!(msg, TimeMsg::Forward | TimeMsg::ForwardNotable | TimeMsg::Toggle);
+    match msg {
+        _ if is_forward && index == last => return model.turn_cue(false),
+        _ if is_forward => play(model, &demonstration, index + 1),
+        TimeMsg::Back | TimeMsg::BackNotable if index == 0 => return model.turn_cue(true),
+        TimeMsg::Back | TimeMsg::BackNotable => show(model, &demonstration, index - 1),
+        TimeMsg::ToStart => show(model, &demonstration, 0),
+        TimeMsg::ToEnd => show(model, &demonstration, last),
+        TimeMsg::Play => {}
+        _ => return model.on_time(msg),
+    }
+    Vec::new()
+}

@@ -1,0 +1,29 @@
+//! Which stories of wrong answers a card plays or offers.
+
+use super::LessonState;
+use crate::activities::answer_story::OpenStory;
+use crate::model::Model;
+
+/// The story that follows the answer that has just been given, unless it waits for the ending.
+pub(super) fn of_answer(model: &Model) -> Option<OpenStory> {
+    let state = model.activity.get::<LessonState>()?;
+    let story = state.now().story(state.progress().answer?)?;
+    (!story.is_deferred).then_some(OpenStory(state.index, story.option))
+}
+
+/// The stories of a card whose script has run, or those that have waited for the summary.
+pub fn offered(state: &LessonState, is_homework: bool) -> Vec<OpenStory> {
+    let is_ending = !state.has_next();
+    let mut cards = state.lesson.cards.iter().zip(&state.cards);
+    if is_ending && is_homework && cards.any(|(card, it)| card.predict.is_some() && it.answer.is_none()) {
+        return Vec::new();
+    }
+    let mut offers = Vec::new();
+    for (card, step) in state.lesson.cards.iter().enumerate() {
+        let is_concluded = card == state.index && state.progress().ran;
+        let stories = step.stories.iter();
+        let due = stories.filter(|story| if story.is_deferred { is_ending } else { is_concluded });
+        offers.extend(due.map(|story| OpenStory(card, story.option)));
+    }
+    offers
+}

@@ -1,7 +1,0 @@
-//! Presents activities to a class: opens the cues of a plan, and draws the strip and the speaker's notes.
-
-pub(crate) mod place;
-pub mod plan;
-#[cfg(test)]
-mod tests;
-pub mod view;
