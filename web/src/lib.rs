@@ -12,9 +12,9 @@
 //! assert!(model.text().contains("crash broker-1"));
 //! ```
 //!
-//! The model and the [`run`] that it plays are in `kraftscope-logic`, which needs no browser and names no activity.
+//! The model, its [`activities`] and the [`run`] that it plays are in `kraftscope-logic`, which needs no browser.
 //! The modules below are layers, and each may use only those declared before it; `cargo xtask tidy` checks this.
-//! Each of the [`activities`] on the stage and of the other [`screens`] has a folder with its state, messages and view.
+//! Each of the [`screens`] has a folder with its state, messages and view.
 //! [`platform`] wraps browser APIs. [`store`] owns the model and the screens, runs the frame loop and performs the
 //! effects of an update. [`view`] draws the shell, and [`bridge`] connects all of it to JavaScript.
 

@@ -1,5 +1,5 @@
-//! The part of kraftscope's page that needs no browser. It depends on neither Yew nor `web-sys`, and knows no activity,
-//! screen or view.
+//! The part of kraftscope's page that needs no browser. It depends on neither Yew nor `web-sys`, and knows no screen
+//! or view.
 //!
 //! Start with [`model::Model`], which is the page's state, and [`run::playback`], which decides when the run moves.
 //!

@@ -99,7 +99,7 @@ fn number(value: &JsValue, default: f64) -> f64 {
 
 /// Dispatches a message. Returns null, or the error message if it was rejected.
 fn send(store: &Rc<Store>, msg: impl Into<Msg>) -> JsValue {
-    store.with(Model::dismiss_notice);
+    store.with(|model| model.dismiss_notice());
     store.dispatch_now(msg.into());
     store.with(|model| model.refusal().map_or(JsValue::NULL, JsValue::from))
 }

@@ -1,21 +1,17 @@
 //! Every activity is entered from every other and left again.
 
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::claim::ClaimMsg;
 use crate::activities::compare::CompareMsg;
-use crate::activities::consequence::ConsequenceState;
 use crate::activities::drawn::{DrawnMsg, DrawnState};
 use crate::activities::exercise::ExerciseMsg;
 use crate::activities::lesson::LessonMsg;
-use crate::activities::live::{self, Live, LiveMsg};
+use crate::activities::live::{self, LiveMsg};
 use crate::activities::open::OpenMsg;
 use crate::address::{Continuation, Place};
 use crate::i18n::Lang;
-use crate::model::Model;
-use crate::model::activity::*;
-use crate::model::navigation::Home;
-use crate::model::{ActMsg, PageMsg, RunMsg, TimeMsg};
+use crate::model::activity::OpenActivity;
+use crate::model::{ActMsg, Model, PageMsg, RunMsg, TimeMsg};
 use kraftscope_core::history::seal;
 use kraftscope_core::time::Span;
 
@@ -41,16 +37,16 @@ const CONSEQUENCE: &str = "# consequence 1: acknowledged-loss broker-2 0 0ms\nfo
 
 fn kind(model: &Model) -> Kind {
     match &model.activity {
-        it if it.get::<Sandbox>().is_some() => Kind::Sandbox,
-        it if it.get::<Home>().is_some() => Kind::Home,
-        it if it.get::<Live>().is_some() => Kind::Live,
-        it if it.lesson().is_some() => Kind::Lesson,
-        it if it.challenge().is_some() => Kind::Challenge,
-        it if it.exercise().is_some_and(|exercise| exercise.is_lab()) => Kind::Lab,
-        it if it.exercise().is_some() => Kind::Incident,
-        it if it.claim().is_some() => Kind::Claim,
-        it if it.comparison().is_some() => Kind::Compare,
-        it if it.get::<ConsequenceState>().is_some() => Kind::WhatIf,
+        OpenActivity::Sandbox(_) => Kind::Sandbox,
+        OpenActivity::Home(_) => Kind::Home,
+        OpenActivity::Live(_) => Kind::Live,
+        OpenActivity::Lesson(_) => Kind::Lesson,
+        OpenActivity::Challenge(_) => Kind::Challenge,
+        OpenActivity::Exercise(exercise) if exercise.is_lab() => Kind::Lab,
+        OpenActivity::Exercise(_) => Kind::Incident,
+        OpenActivity::Claim(_) => Kind::Claim,
+        OpenActivity::Comparison(_) => Kind::Compare,
+        OpenActivity::Consequence(_) => Kind::WhatIf,
         it => panic!("{it:?} was not entered"),
     }
 }
@@ -139,7 +135,7 @@ fn the_run_of_a_drawing_is_entered_from_any_activity_and_keeps_the_users_run() {
         let own_text = model.text();
         enter(&mut model, other);
         model.send(DrawnMsg::Open(drawn.clone(), "brokers 3\n----\nuntil ready\n".into()));
-        assert_eq!(model.activity.get::<DrawnState>(), Some(&drawn), "{other:?}");
+        assert_eq!(model.activity.drawn(), Some(&drawn), "{other:?}");
         enter(&mut model, Kind::Lesson);
         assert_eq!(model.own_text().as_deref(), Some(&*own_text), "{other:?}");
     }

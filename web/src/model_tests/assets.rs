@@ -1,6 +1,5 @@
 //! Fetching the texts that a message needs.
 
-use crate::activities::States;
 use crate::activities::claim::ClaimMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::Lang;

@@ -1,12 +1,12 @@
 //! The beat player, driven frame by frame as the page drives it.
 
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::claim::ClaimMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::open::Open;
 use crate::activities::open::OpenMsg;
 use crate::i18n::Lang;
+use crate::model::activity::OpenActivity;
 use crate::model::{ActMsg, Model, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
 use crate::run::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::beats::{Kind, Position, Subject};
@@ -181,7 +181,7 @@ fn a_presentation_shows_the_same_captions_as_a_lesson() {
 fn a_summary_without_its_own_cluster_shows_the_one_that_the_student_left() {
     let mut model = first_screen();
     model.send(LessonMsg::OpenAt("04-isr".into(), 7));
-    let state = model.activity.get_mut::<crate::activities::lesson::LessonState>().expect("a lesson");
+    let OpenActivity::Lesson(state) = &mut model.activity else { panic!("no lesson is open") };
     std::rc::Rc::make_mut(&mut state.lesson).cards[8].genesis.clear();
     act(&mut model, "start broker-2");
     while !model.activity.lesson().is_some_and(|lesson_state| lesson_state.progress().reached) {

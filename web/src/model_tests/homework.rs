@@ -1,11 +1,9 @@
 //! The work that lessons and challenges report for homework.
 
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::challenge::task::TaskMsg;
 use crate::activities::lesson::LessonMsg;
-use crate::model::Model;
-use crate::model::{ActMsg, TimeMsg};
+use crate::model::{ActMsg, Model, TimeMsg};
 use kraftscope_grading::{Answer, Grader, Submission, Task, Verdict, Work};
 
 const TEXT: &str = "task 3\nitem lesson 04-isr\nitem challenge 02-another-leader\n";

@@ -1,14 +1,12 @@
 //! The link of each place, and where it leads.
 
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::claim::ClaimMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::address::Place;
 use crate::i18n::Lang;
-use crate::model::Msg;
 use crate::model::link::*;
-use crate::model::{Effect, Model};
+use crate::model::{Effect, Model, Msg};
 
 fn go(model: &mut Model, fragment: &str) {
     model.send(crate::store::router::message(fragment).expect("the fragment is not empty"));

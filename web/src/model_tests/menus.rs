@@ -1,6 +1,5 @@
 //! What the items of a menu do in an activity.
 
-use crate::activities::States;
 use crate::activities::compare::findings::Role;
 use crate::activities::compare::problems::problems;
 use crate::activities::compare::{CompareMsg, VariantRun};

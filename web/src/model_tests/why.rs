@@ -1,6 +1,5 @@
 //! Tests of the Why card, from a student's question to the decision that is shown.
 
-use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::open::OpenMsg;
 use crate::address::Address;
@@ -9,8 +8,7 @@ use crate::i18n::Lang;
 use crate::i18n::decision::{self, Card};
 use crate::model::coursework::homework::Homework;
 use crate::model::why::*;
-use crate::model::{ActMsg, LinkMsg, PageMsg, TextMsg, Theme, TimeMsg};
-use crate::model::{Effect, Model};
+use crate::model::{ActMsg, Effect, LinkMsg, Model, PageMsg, TextMsg, Theme, TimeMsg};
 use crate::run::session::Session;
 use crate::why::{self};
 use kraftscope_core::beats::Kind;

@@ -5,7 +5,6 @@ use super::drafts::Kind;
 use super::editor::EditorMsg;
 use super::plan::{Entry, PickerMsg, PlanEditorMsg, Source};
 use super::test_page::TestPage;
-use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::open::OpenMsg;
 use crate::address::Place;

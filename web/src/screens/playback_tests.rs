@@ -6,7 +6,6 @@
 use super::Input;
 use super::plan::{Entry, PlanEditorMsg};
 use super::test_page::TestPage;
-use crate::activities::States;
 use crate::activities::compare::CompareMsg;
 use crate::activities::lesson::{self, LessonMsg};
 use crate::activities::what_if::{WhatIfMsg, what_if_offers};

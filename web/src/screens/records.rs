@@ -82,7 +82,6 @@ impl Work for Records {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activities::States;
     use crate::activities::lesson::LessonMsg;
     use crate::model::coursework::State;
     use crate::screens::test_page::TestPage;

@@ -22,7 +22,7 @@ use crate::i18n::{Lang, tr};
 use crate::input::keys::{self, Press};
 use crate::model::activity::Intent;
 use crate::model::job::SYNC_SLICES;
-use crate::model::{Effect, Model, Msg, PageMsg, PresentMsg, Tab, TextMsg, Theme};
+use crate::model::{ActivityMsg, Effect, Model, Msg, PageMsg, PresentMsg, Tab, TextMsg, Theme};
 use crate::platform::frame::{FrameTimes, Frames, Layout, Tick};
 use crate::platform::speaker::SpeakerWindow;
 use crate::platform::{self, clock, dom, files, frame_loop, history, keyboard, storage};

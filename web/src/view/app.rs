@@ -14,12 +14,8 @@ use super::toolbar::toolbar;
 use super::transport::transport;
 use super::warnings::Warnings;
 use super::{cards, staging, viewpoint, welcome};
-use crate::activities::answer_story::StoryState;
 use crate::activities::compare;
-use crate::activities::consequence::ConsequenceState;
-use crate::activities::drawn::DrawnState;
 use crate::activities::exercise::ExerciseState;
-use crate::activities::visit::VisitState;
 use crate::activities::{demonstration, exercise};
 use crate::address::Page;
 use crate::i18n::words::Words;
@@ -124,7 +120,7 @@ struct Body {
 impl App {
     fn frame(&self, model: &Model, screens: &Screens) -> Html {
         let send = &self.send;
-        let exercise = if model.shows_slide() { None } else { model.activity.get::<ExerciseState>() };
+        let exercise = if model.shows_slide() { None } else { model.activity.exercise() };
         let plain = |look, main| Body { look, toolbar: Html::default(), main, footer: self.messages(model) };
         let Body { look, toolbar, main, footer } = match (&model.page, exercise) {
             _ if model.awaits_plan() => plain("is-page", Html::default()),
@@ -133,15 +129,13 @@ impl App {
                 ..plain("is-page", self.page(page, model, screens))
             },
             (Some(page), _) => plain("is-page", self.page(page, model, screens)),
-            _ if let Some(state) = model.activity.get::<VisitState>() => {
+            _ if let Some(state) = model.activity.visit() => {
                 self.replay(model, activities::visit::strip(model, state, send))
             }
-            _ if let Some(state) = model.activity.get::<ConsequenceState>() => {
+            _ if let Some(state) = model.activity.consequence() => {
                 self.replay(model, activities::consequence::strip(model, state, send))
             }
-            _ if let Some(state) =
-                model.activity.get::<DrawnState>().filter(|it| it.continuation.is_answer()) =>
-            {
+            _ if let Some(state) = model.activity.drawn().filter(|it| it.continuation.is_answer()) => {
                 self.replay(model, activities::drawn::strip(model, state, send))
             }
             (_, Some(_)) if model.shows_checklist() => {
@@ -363,7 +357,7 @@ impl App {
         } else {
             staging::stage(model, &self.send, &self.ask)
         };
-        if let Some(story) = model.activity.get::<StoryState>() {
+        if let Some(story) = model.activity.answer_story() {
             return activities::answer_story::framed(stage, model, story);
         }
         let stage = activities::consequence::marked(viewpoint::framed(stage, model, &self.send), model);

@@ -54,7 +54,7 @@ pub(crate) fn toolbar(model: &Model, send: &Dispatcher) -> Html {
     let left = sidebar.unwrap_or("toolbar.setup");
     // A beginner's lesson that demonstrates a violation explains it itself.
     let checker = if model.plain && is_narrated { None } else { model.session.history().sim().checker() };
-    let to_whiteboard = model.activity.get::<DrawnState>().map(DrawnState::way_back);
+    let to_whiteboard = model.activity.drawn().map(DrawnState::way_back);
     // The history of a drawing works only on its own cluster.
     let is_fixed = is_comparing || to_whiteboard.is_some();
     let props = ToolbarProps {

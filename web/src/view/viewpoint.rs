@@ -1,7 +1,6 @@
 //! The heading of a stage that shows one node's point of view, with the switch between the nodes.
 
 use super::props::Dispatcher;
-use crate::activities::lesson::LessonState;
 use crate::i18n::{capital, t, tr};
 use crate::model::{Model, ViewpointMsg};
 use crate::widgets::{self, emblem, text};
@@ -44,7 +43,7 @@ pub(super) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
 
 /// The point of view that a lesson shows once its question is answered.
 fn announced(model: &Model) -> Option<NodeId> {
-    model.activity.get::<LessonState>()?.open_question()?;
+    model.activity.lesson()?.open_question()?;
     model.viewpoint.filter(|node| model.is_narrated_viewpoint(*node))
 }
 

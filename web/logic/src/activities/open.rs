@@ -7,8 +7,8 @@ use crate::activities::compare::CompareMsg;
 use crate::activities::consequence;
 use crate::activities::drawn::DrawnMsg;
 use crate::activities::exercise::ExerciseMsg;
+use crate::activities::lesson::LessonMsg;
 use crate::activities::lesson::passage::{OpenPassage, Start};
-use crate::activities::lesson::{LessonMsg, LessonState};
 use crate::address::{Address, Page, Place};
 use crate::model::activity::Intent;
 use crate::model::{ActivityMsg, Effect, LinkMsg, Model, Msg, PageMsg, RunMsg};
@@ -52,7 +52,7 @@ impl ActivityMsg for OpenMsg {
     }
 }
 
-/// Something that a link can lead to. A [`Place`] cannot do this itself, because its crate knows no activity.
+/// Something that a link can lead to. A [`Place`] cannot do this itself, because its layer knows no activity.
 pub trait Open {
     /// The message that opens it.
     fn open(self) -> Msg;
@@ -104,7 +104,7 @@ fn go(model: &mut Model, address: Address) -> Vec<Effect> {
     } else {
         effects.extend(model.update(address.place.open()));
     }
-    if let Some((card, lesson)) = address.card.zip(model.activity.get::<LessonState>())
+    if let Some((card, lesson)) = address.card.zip(model.activity.lesson())
         && lesson.own.is_some()
     {
         effects.extend(LessonMsg::Card(card.clamp(1, lesson.cards.len()) - 1).apply(model));

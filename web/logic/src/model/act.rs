@@ -2,7 +2,7 @@
 
 use super::experiment::{self, Scope};
 use super::job::Job;
-use super::{Effect, Model, Notice, Overlay, Popup};
+use super::{Context, Effect, Model, Notice, Overlay, Popup};
 use crate::i18n::caption::ActionGroup;
 use crate::i18n::{actions, capital};
 use crate::run::roles::Roles;
@@ -152,11 +152,6 @@ impl Model {
         }
     }
 
-    /// Performs the actions in the way of the open activity.
-    pub(crate) fn act(&mut self, actions: &[Action]) {
-        (self.activity.hooks().act)(self, actions);
-    }
-
     /// Performs the actions at the displayed time. Acting in the past forks the run and shows a notice that offers a
     /// way back.
     pub fn act_on_run(&mut self, actions: &[Action]) {
@@ -189,7 +184,7 @@ impl Model {
         let position = self.position();
         let withdrawn = experiment::withdraw_follow_up(self);
         let gaps = self.session.history().gaps().len();
-        match self.stage.session.act(self.stage.player.time(), actions) {
+        match self.context.stage.session.act(self.context.stage.player.time(), actions) {
             Err(refusal) => {
                 if let Some(withdrawn) = withdrawn {
                     withdrawn.put_back(self);
@@ -227,14 +222,27 @@ impl Model {
                 self.show_delivery(&before, Some(end));
             }
         } else {
-            self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before);
+            self.context.stage.reel.show_action(
+                &self.context.stage.session,
+                &mut self.context.stage.playback,
+                before,
+            );
         }
     }
 
     fn show_delivery(&mut self, before: &Sim, until: Option<Position>) {
-        self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before.clone());
+        self.context.stage.reel.show_action(
+            &self.context.stage.session,
+            &mut self.context.stage.playback,
+            before.clone(),
+        );
         let stretch = Stretch { until, ..Stretch::default() };
-        self.stage.reel.show_delivery(&self.stage.session, before.clone(), self.beat_finder(), stretch);
+        self.context.stage.reel.show_delivery(
+            &self.context.stage.session,
+            before.clone(),
+            self.beat_finder(),
+            stretch,
+        );
     }
 
     /// Clients ignore a new partition for minutes, so a notice gives the reason and offers the wait.
@@ -274,7 +282,7 @@ impl Model {
                 read @ (Line::Run(_) | Line::Step(_) | Line::Seek(_) | Line::Until(..) | Line::Expect(..)),
             ) => {
                 let was_playing = self.playback.is_playing();
-                self.stage.session.wait(self.stage.player.time());
+                self.context.stage.session.wait(self.context.stage.player.time());
                 self.begin_job(Job::Line(Box::new(ScriptRunner::of_line(read)), line.to_owned()));
                 if was_playing {
                     self.playback.play();
@@ -294,7 +302,7 @@ impl Model {
             return;
         }
         let notice = Notice::good("notice.undone", Vec::new());
-        self.notify(match self.session.latest_kept_branch() {
+        self.context.notify(match self.context.stage.session.latest_kept_branch() {
             Some(branch) => notice.with_button("notice.forked.back", ActMsg::Switch(branch)),
             None => notice,
         });
@@ -311,7 +319,7 @@ impl Model {
 
     /// Names the branch that has made room for a new one. The button of the current notice stays.
     fn report_dropped_branch(&mut self) {
-        if let Some(name) = self.stage.session.take_dropped_branch(self.lang) {
+        if let Some(name) = self.context.stage.session.take_dropped_branch(self.context.lang) {
             let args = vec![("max", MAX_BRANCHES.to_string()), ("name", name)];
             let back = self.notice.take().and_then(|notice| notice.back);
             self.notify(Notice { back, ..Notice::good("notice.branch-dropped", args) });
@@ -371,7 +379,9 @@ impl Model {
         });
         self.overlay = Some(Overlay::Menu(target, at));
     }
+}
 
+impl Context {
     /// Closes the context menu, or a dialog that it has opened. Returns whether it was open.
     pub fn close_menu(&mut self) -> bool {
         self.overlay

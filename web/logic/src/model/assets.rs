@@ -7,6 +7,7 @@
 use super::activity::Intent;
 use super::saved::SavedPlace;
 use super::{Effect, Model, Msg, Notice};
+use crate::model::ActivityMsg;
 use crate::model::opening::OpenError;
 use kraftscope_tutorials::drawing;
 use std::rc::Rc;

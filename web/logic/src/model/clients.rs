@@ -112,7 +112,7 @@ impl Model {
         let row = self.subject().partitions(&view).chain(Subject::Logs.partitions(&view)).next();
         let record = sender.zip(row).map(|(sender, row)| sending::record(sender, row));
         if !self.inject_when(record, TimedFault::LostAcknowledgement(producer)) {
-            self.notify(Notice::good(
+            self.context.notify(Notice::good(
                 "notice.no-acknowledgement",
                 vec![("node", self.words(|words| words.node(producer)))],
             ));
@@ -152,7 +152,7 @@ impl Model {
             self.show_scene(Subject::Group(group));
         }
         if !self.inject_when(record, TimedFault::CrashAfterRead(consumer)) {
-            self.notify(Notice::good(
+            self.context.notify(Notice::good(
                 "notice.no-read",
                 vec![("node", self.words(|words| words.node(consumer)))],
             ));

@@ -7,7 +7,7 @@
 //! last caption. Returning from either restores the origin's beat, clock and cards. An excerpt or a counterexample is
 //! part of its exercise, so it has no origin and ends with a `Pause`.
 
-use super::{Effect, Model, Msg, PageMsg, PresentMsg, RunMsg, TimeMsg};
+use super::{Context, Effect, Model, Msg, PageMsg, PresentMsg, RunMsg, TimeMsg};
 use crate::address::Place;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::{NodeId, StepId};
@@ -75,17 +75,6 @@ impl Origin {
 }
 
 impl Model {
-    /// Where the excursion returns to.
-    pub fn origin(&self) -> Option<&Origin> {
-        self.excursion.as_ref()?.origin.as_ref()
-    }
-
-    /// The limits of playback. There are none outside an excursion.
-    pub fn bounds(&self) -> Bounds {
-        let excursion = self.excursion.as_ref().filter(|excursion| !excursion.ignores_bounds);
-        excursion.map(|excursion| excursion.bounds).unwrap_or_default()
-    }
-
     /// Lifts the limits of playback, or restores them.
     pub fn ignore_bounds(&mut self, is_ignored: bool) {
         if let Some(excursion) = &mut self.excursion {
@@ -116,16 +105,6 @@ impl Model {
     /// The open activity as the origin of an excursion. `focus` is the id of the element to return to.
     pub fn as_origin(&self, focus: Option<&'static str>) -> Origin {
         Origin { place: self.place_of_activity(), reopen: None, focus, then: None }
-    }
-
-    /// Sets the excursion's bounds, and shows its start in this scene.
-    pub fn start_excursion(&mut self, subject: Subject, start: Position, end: StepId) {
-        self.excursion.get_or_insert_default().bounds = Bounds { start: Some(start), end: Some(end) };
-        self.reel.subject = subject;
-        self.session.seek(start.event);
-        self.follow();
-        self.player.jump(start.time);
-        self.playback.limit_to(end);
     }
 
     /// Returns to the origin, if there is one.
@@ -227,6 +206,29 @@ impl Model {
             self.playback.pause()
         }
         true
+    }
+}
+
+impl Context {
+    /// Where the excursion returns to.
+    pub fn origin(&self) -> Option<&Origin> {
+        self.excursion.as_ref()?.origin.as_ref()
+    }
+
+    /// The limits of playback. There are none outside an excursion.
+    pub fn bounds(&self) -> Bounds {
+        let excursion = self.excursion.as_ref().filter(|excursion| !excursion.ignores_bounds);
+        excursion.map(|excursion| excursion.bounds).unwrap_or_default()
+    }
+
+    /// Sets the excursion's bounds, and shows its start in this scene.
+    pub fn start_excursion(&mut self, subject: Subject, start: Position, end: StepId) {
+        self.excursion.get_or_insert_default().bounds = Bounds { start: Some(start), end: Some(end) };
+        self.reel.subject = subject;
+        self.session.seek(start.event);
+        self.follow();
+        self.player.jump(start.time);
+        self.playback.limit_to(end);
     }
 
     /// Seeks to the end of the cluster's startup. Seeks to the first event instead if the cluster is not ready by `end`,

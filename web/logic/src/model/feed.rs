@@ -1,20 +1,8 @@
 //! Keeps a run that a live cluster feeds in step with that cluster.
 
-use super::{Effect, Handover, Model};
+use super::{Context, Effect, Handover, Model};
 
 impl Model {
-    /// Returns to the cluster's present. Returns whether the displayed run is the cluster's.
-    pub fn rejoin_feed(&mut self) -> bool {
-        let Some(feed) = self.session.feed() else { return false };
-        feed.follows = true;
-        if feed.is_held() {
-            self.playback.pause()
-        } else {
-            self.playback.play()
-        }
-        true
-    }
-
     /// Advances time in step with the cluster, if the page shows the present. Returns whether an event happened.
     pub(super) fn pass_feed(&mut self, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
         if !self.session.follows() {
@@ -32,5 +20,19 @@ impl Model {
         }
         self.session.arrive();
         self.session.event() != before
+    }
+}
+
+impl Context {
+    /// Returns to the cluster's present. Returns whether the displayed run is the cluster's.
+    pub fn rejoin_feed(&mut self) -> bool {
+        let Some(feed) = self.session.feed() else { return false };
+        feed.follows = true;
+        if feed.is_held() {
+            self.playback.pause()
+        } else {
+            self.playback.play()
+        }
+        true
     }
 }

@@ -9,6 +9,7 @@ use super::mode::Conversion;
 use super::viewpoint::{Lookahead, ViewpointMsg};
 use super::{Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
 use crate::i18n::Lang;
+use crate::model::ActivityMsg;
 use crate::run::session::{BranchReplay, Plan, Session};
 use kraftscope_core::history::{ScriptRunner, lacks_checksum};
 use kraftscope_core::mode::Mode;
@@ -141,7 +142,7 @@ impl Model {
     /// Updates the view and the clock.
     fn arrive(&mut self) {
         self.session.arrive();
-        self.stage.player.jump(self.stage.session.now());
+        self.context.stage.player.jump(self.context.stage.session.now());
     }
 
     /// Runs one slice of the job. Returns whether work remains.
@@ -161,7 +162,7 @@ impl Model {
                         self.session.adopt();
                     }
                     Ok(true) => {
-                        (self.activity.hooks().on_loaded)(self, true);
+                        self.drive(|activity, cx| activity.on_loaded(cx, true));
                         self.report_missing_checksum(&text);
                     }
                     Err(what) if self.lacks_run => {
@@ -170,7 +171,7 @@ impl Model {
                         self.not_loaded(what);
                     }
                     Err(what) => {
-                        (self.activity.hooks().on_loaded)(self, false);
+                        self.drive(|activity, cx| activity.on_loaded(cx, false));
                         let _ = self.not_loaded(what);
                     }
                 }
@@ -199,7 +200,9 @@ impl Model {
             Some(Job::Wait(condition, left)) => self.continue_wait(condition, left, slice_events),
             Some(Job::FindOut(search)) => self.continue_lookahead(search, slice_events),
             Some(Job::Stage(_)) => {
-                self.job = (self.activity.hooks().stage)(self, slice_events).map(Job::Stage)
+                let percent = self.activity.prepare(&mut self.context, slice_events);
+                self.run_requests();
+                self.job = percent.map(Job::Stage);
             }
         }
         self.job.is_some()

@@ -1,6 +1,6 @@
 //! Following a record: its journey is traced incrementally across frames, and can be replayed as beats.
 
-use super::{Effect, Model, Notice};
+use super::{Context, Effect, Model, Notice};
 use crate::i18n::words::Words;
 use crate::i18n::{capital, sentence};
 use kraftscope_core::account::journey::{Journey, Moment, Trace, Track, next_value};
@@ -66,30 +66,23 @@ impl Model {
         effects
     }
 
-    /// Stops following the record.
-    pub(super) fn unfollow(&mut self) {
-        if let Some(followed) = self.followed.take() {
-            self.panels.dock_open |= followed.dock;
-        }
-    }
-
     /// Traces the followed record through more of the run. Returns whether there was anything left to trace.
     pub(super) fn trace(&mut self, has_time: impl Fn() -> bool) -> bool {
-        let history = self.stage.session.history();
+        let history = self.context.stage.session.history();
         let slice_events = self.session.slice_events();
-        let Some(followed) = &mut self.stage.followed else { return false };
-        if followed.past != self.stage.session.past() {
-            let known = followed.past + 1 == self.stage.session.past()
-                && followed.trace.event() <= self.stage.session.same_until();
+        let Some(followed) = &mut self.context.stage.followed else { return false };
+        if followed.past != self.context.stage.session.past() {
+            let known = followed.past + 1 == self.context.stage.session.past()
+                && followed.trace.event() <= self.context.stage.session.same_until();
             if !known {
                 followed.trace = Trace::new(followed.journey().track, history);
             }
-            followed.past = self.stage.session.past();
+            followed.past = self.context.stage.session.past();
         }
         let mut moved = false;
         while followed.trace.go_on(history, slice_events) {
             moved = true;
-            if self.stage.playback.is_playing() || !has_time() {
+            if self.context.stage.playback.is_playing() || !has_time() {
                 break;
             }
         }
@@ -111,6 +104,15 @@ impl Model {
             self.follow();
             self.player.loop_range = None;
             self.playback.play_until(last.event);
+        }
+    }
+}
+
+impl Context {
+    /// Stops following the record.
+    pub(super) fn unfollow(&mut self) {
+        if let Some(followed) = self.followed.take() {
+            self.panels.dock_open |= followed.dock;
         }
     }
 }

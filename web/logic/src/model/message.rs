@@ -118,11 +118,12 @@ impl Model {
 
     /// Turns the card from a request to its response, or back.
     pub(super) fn open_counterpart(&mut self) -> Vec<Effect> {
-        let Some(card) = &mut self.stage.message else { return Vec::new() };
+        let Some(card) = &mut self.context.stage.message else { return Vec::new() };
         // The future of a live cluster depends on its clients.
-        let is_known =
-            |packet: &Packet| !self.stage.session.is_fed() || packet.flight.cause <= self.stage.session.end();
-        match card.packet.counterpart(self.stage.session.history()).filter(is_known) {
+        let is_known = |packet: &Packet| {
+            !self.context.stage.session.is_fed() || packet.flight.cause <= self.context.stage.session.end()
+        };
+        match card.packet.counterpart(self.context.stage.session.history()).filter(is_known) {
             Some(packet) => card.packet = packet,
             None => card.lacks_counterpart = true,
         }

@@ -3,7 +3,7 @@
 //! The model is independent of the browser and returns browser work as [`Effect`]s. Each kind of message has its own
 //! module: [`time`] (playback), [`act`] (actions on the cluster), [`run`] (loading and replacing the run), [`page`]
 //! (selection and appearance), [`navigation`], [`link`] and [`assets`] (texts loaded on demand). Long-running work is a
-//! [`job`]. [`activity`] defines what an activity tells the model, which names none of them.
+//! [`job`]. [`activity`] defines what an activity tells the model, and how the model calls it.
 
 pub mod act;
 pub mod activity;
@@ -11,6 +11,7 @@ pub mod assets;
 pub mod beats;
 mod checks;
 mod clients;
+mod context;
 pub mod coursework;
 #[cfg(test)]
 mod error_tests;
@@ -51,6 +52,7 @@ pub mod why;
 pub use act::ActMsg;
 pub use activity::ActivityMsg;
 pub use assets::TextMsg;
+pub use context::Context;
 pub use link::LinkMsg;
 pub use msg::{
     BoardMenu, Effect, Handover, Msg, Notice, Overlay, PhonePanel, Popup, StepSize, Tab, Theme, WidthClass,
@@ -63,87 +65,43 @@ pub use time::TimeMsg;
 pub use viewpoint::ViewpointMsg;
 pub use why::WhyMsg;
 
-use crate::address::{Page, Place};
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, t};
-use crate::model::coursework::Coursework;
 use crate::run::playback::Report;
 use crate::run::session::Session;
-use activity::{Frame, OpenActivity};
-use assets::AssetCache;
+use activity::{Frame, OpenActivity, Sandbox};
 use kraftscope_core::world::genesis::Genesis;
-use presentation::Presentation;
-use shelf::Shelf;
-use stage::Stage;
 use std::ops::{Deref, DerefMut};
+use std::rc::Rc;
 
 /// How long a notice that fades is shown, in milliseconds.
 const NOTICE_MS: f64 = 9000.0;
 
 /// The page's entire state: a stack of frames, and the shell around them.
 ///
-/// It dereferences to the [`Stage`] of the open frame.
+/// It dereferences to its [`Context`], and that to the stage of the open frame. Only a method that consults the open
+/// activity, or changes the stack, belongs to the model itself.
 #[derive(Debug)]
 pub struct Model {
     /// What the user is doing.
     pub activity: OpenActivity,
-    /// The run that the activity drives, and how it is shown.
-    pub stage: Stage,
+    /// What the activity works with.
+    pub context: Context,
     /// The frames beneath the open one, starting with the user's own run.
     suspended: Vec<Frame>,
-    /// The page that covers the activity.
-    pub page: Option<Page>,
-    /// The runs and attempts that have left the stack.
-    pub shelf: Shelf,
-    /// The reports that the screens have yet to fetch.
-    reports_for_screens: Vec<Report>,
-    /// The size of one step.
-    pub step: StepSize,
-    /// The language.
-    pub lang: Lang,
-    /// The colour theme.
-    pub theme: Theme,
-    /// Presentation mode.
-    pub presentation: Presentation,
-    /// The card that the user left by changing the mode, release or seed.
-    pub suspended_card: Option<Place>,
-    /// The effects to return from the next update.
-    pub outbox: Vec<Effect>,
-    /// The user's progress and homework.
-    pub coursework: Coursework,
-    /// The open dialog or menu.
-    pub overlay: Option<Overlay>,
-    /// The link in the share dialog is on the clipboard.
-    pub is_link_copied: bool,
-    /// The current notice. Only [`Model::notify`] sets it, together with the next two fields.
-    notice: Option<Notice>,
-    /// The remaining display time of the notice in milliseconds, if it fades.
-    notice_ms_left: f64,
-    /// The notice was raised after the latest dialog had opened.
-    is_notice_after_dialog: bool,
-    /// Charts also show the metrics that never changed.
-    pub more: bool,
-    /// The assets loaded so far.
-    pub assets: AssetCache,
-    /// The number of slices of a job that run synchronously. Without a frame loop, the whole job does.
-    pub sync_slices: u32,
-    /// The stage shows the simplified view for beginners.
-    pub plain: bool,
-    /// Single characters are shortcuts. Speech input can type them by accident.
-    pub has_letter_keys: bool,
 }
 
 impl Deref for Model {
-    type Target = Stage;
+    type Target = Context;
 
-    fn deref(&self) -> &Stage {
-        &self.stage
+    fn deref(&self) -> &Context {
+        &self.context
     }
 }
 
 impl DerefMut for Model {
-    fn deref_mut(&mut self) -> &mut Stage {
-        &mut self.stage
+    fn deref_mut(&mut self) -> &mut Context {
+        &mut self.context
     }
 }
 
@@ -155,31 +113,7 @@ fn built_in(genesis: Genesis) -> Session {
 impl Model {
     /// Creates a model that shows this session.
     pub fn new(session: Session, lang: Lang, theme: Theme) -> Model {
-        Model {
-            activity: OpenActivity::sandbox(),
-            stage: Stage::of(session),
-            suspended: Vec::new(),
-            page: None,
-            shelf: Shelf::default(),
-            reports_for_screens: Vec::new(),
-            step: StepSize::Beat,
-            lang,
-            theme,
-            presentation: Presentation::default(),
-            suspended_card: None,
-            outbox: Vec::new(),
-            coursework: Coursework::default(),
-            overlay: None,
-            is_link_copied: false,
-            notice: None,
-            notice_ms_left: 0.0,
-            is_notice_after_dialog: false,
-            more: false,
-            assets: AssetCache::default(),
-            sync_slices: u32::MAX,
-            plain: false,
-            has_letter_keys: true,
-        }
+        Model { activity: Sandbox.into(), context: Context::new(session, lang, theme), suspended: Vec::new() }
     }
 
     /// Creates a model that plays the default cluster.
@@ -209,9 +143,9 @@ impl Model {
             self.close_menu();
         }
         self.clear_lasting_notice(&msg);
-        let intercept = self.activity.hooks().intercept;
+
         let steered = self.steer_result(&msg).or_else(|| self.steer_excursion(&msg));
-        if let Some(effects) = steered.or_else(|| intercept(self, &msg)) {
+        if let Some(effects) = steered.or_else(|| self.offer_to_activity(&msg)) {
             return effects;
         }
         if self.maybe_refuse(&msg) || self.maybe_confine(&msg) {
@@ -226,7 +160,7 @@ impl Model {
             Msg::Time(msg) => self.move_within_bounds(msg),
             Msg::Act(msg) => {
                 self.is_borrowed = false;
-                (self.activity.hooks().on_act)(self, msg)
+                self.drive(|activity, cx| activity.on_act(cx, msg))
             }
             Msg::Run(msg) => self.update_run(msg),
             Msg::Page(msg) => self.update_page(msg),
@@ -236,7 +170,7 @@ impl Model {
             Msg::Text(msg) => self.update_text(msg),
             Msg::Link(msg) => self.update_link(msg),
             Msg::Present(msg) => self.update_present(msg),
-            Msg::Activity(msg) => msg.dispatch(self),
+            Msg::Activity(msg) => Rc::unwrap_or_clone(msg).apply(self),
         };
         if self.message_card().is_none() {
             self.message = None;
@@ -268,17 +202,6 @@ impl Model {
         self.presentation.is_on && (is_playback || is_remote)
     }
 
-    /// Lets the activity judge the run. Returns an effect if its task has just been solved.
-    pub fn judge(&mut self) -> Option<Effect> {
-        (self.activity.hooks().judge)(self)
-    }
-
-    /// Calls `format` with the localisation context for this run.
-    pub fn words<T>(&self, format: impl FnOnce(&Words<'_>) -> T) -> T {
-        let names = self.session.names();
-        format(&Words { lang: self.lang, mode: self.session.genesis().mode, topics: &names })
-    }
-
     /// Ages the notice by `passed` milliseconds. Returns whether it was dismissed.
     pub fn fade(&mut self, passed: f64) -> bool {
         self.notice_ms_left -= passed.min(200.0);
@@ -299,9 +222,13 @@ impl Model {
     /// Scans more notes for the Events tab. Returns whether any were left to scan.
     pub fn search_events(&mut self) -> bool {
         let names = self.session.names();
-        self.stage.filter.look(
-            &self.stage.session,
-            &Words { lang: self.lang, mode: self.stage.session.genesis().mode, topics: &names },
+        self.context.stage.filter.look(
+            &self.context.stage.session,
+            &Words {
+                lang: self.context.lang,
+                mode: self.context.stage.session.genesis().mode,
+                topics: &names,
+            },
         )
     }
 
@@ -313,7 +240,28 @@ impl Model {
 
     /// The current notice.
     pub const fn notice(&self) -> Option<&Notice> {
-        self.notice.as_ref()
+        self.context.notice.as_ref()
+    }
+
+    /// The error that the open dialog shows, because it was raised there. The dialog hides the rest of the page from the
+    /// eye and from screen readers.
+    pub fn dialog_error(&self) -> Option<&Notice> {
+        let is_in_dialog =
+            self.is_notice_after_dialog && self.overlay.as_ref().is_some_and(Overlay::is_modal);
+        self.notice.as_ref().filter(|notice| notice.bad && is_in_dialog)
+    }
+
+    /// The notice, unless a dialog shows it.
+    pub fn page_notice(&self) -> Option<Notice> {
+        if self.dialog_error().is_some() { None } else { self.notice.clone() }
+    }
+}
+
+impl Context {
+    /// Calls `format` with the localisation context for this run.
+    pub fn words<T>(&self, format: impl FnOnce(&Words<'_>) -> T) -> T {
+        let names = self.session.names();
+        format(&Words { lang: self.lang, mode: self.session.genesis().mode, topics: &names })
     }
 
     /// Removes the notice.
@@ -333,19 +281,6 @@ impl Model {
         self.notice_ms_left = NOTICE_MS;
         self.is_notice_after_dialog = true;
         self.notice = Some(notice);
-    }
-
-    /// The error that the open dialog shows, because it was raised there. The dialog hides the rest of the page from the
-    /// eye and from screen readers.
-    pub fn dialog_error(&self) -> Option<&Notice> {
-        let is_in_dialog =
-            self.is_notice_after_dialog && self.overlay.as_ref().is_some_and(Overlay::is_modal);
-        self.notice.as_ref().filter(|notice| notice.bad && is_in_dialog)
-    }
-
-    /// The notice, unless a dialog shows it.
-    pub fn page_notice(&self) -> Option<Notice> {
-        if self.dialog_error().is_some() { None } else { self.notice.clone() }
     }
 
     /// Updates the clock and discards the beats, after the cursor has been moved by hand or the run has changed.

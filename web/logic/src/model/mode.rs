@@ -104,7 +104,7 @@ impl Model {
             self.session.wait(time);
             self.follow();
         }
-        self.notify(self.news(mode, &without, no_groups));
+        self.context.notify(self.news(mode, &without, no_groups));
         // In a presentation, the next press shows the fault.
         if plan.resume_time.is_none() || !self.presentation.is_on {
             self.playback.play();
@@ -190,7 +190,7 @@ mod tests {
         let mut model = Model::sample();
         model.update(ActMsg::Line("crash controller-1".to_owned()).into());
         model.update(RunMsg::Mode(Mode::ZooKeeper).into());
-        let notice = model.notice.expect("a notice about the replayed actions");
+        let notice = model.context.notice.expect("a notice about the replayed actions");
         assert_eq!(notice.key, "notice.mode.without");
         let named = &notice.args[2].1;
         assert!(

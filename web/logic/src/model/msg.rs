@@ -1,9 +1,9 @@
 //! The page's messages and effects.
 
+use super::activity::Envelope;
 use super::coursework::homework::Start;
 use super::{
-    ActMsg, ActivityMsg, LinkMsg, PageMsg, PresentMsg, RunMsg, SequenceMsg, TextMsg, TimeMsg, ViewpointMsg,
-    WhyMsg,
+    ActMsg, LinkMsg, PageMsg, PresentMsg, RunMsg, SequenceMsg, TextMsg, TimeMsg, ViewpointMsg, WhyMsg,
 };
 use crate::address::{Address, Continuation, Place};
 use crate::run::select::{Selection, WindowPoint};
@@ -284,7 +284,7 @@ pub enum Msg {
     /// Presentation mode.
     Present(PresentMsg),
     /// A message that an activity defines.
-    Activity(Rc<dyn ActivityMsg>),
+    Activity(Rc<Envelope>),
 }
 
 macro_rules! wrap {

@@ -4,7 +4,7 @@
 
 use super::activity::{Activity, Intent, Permissions, Profile};
 use super::saved::{SavedActivity, SavedStage};
-use super::{Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
+use super::{ActivityMsg, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::run::session::has_actions;
@@ -112,8 +112,8 @@ impl Model {
         if self.is_untouched_welcome() {
             self.session = built_in(sandbox_genesis());
             self.abandon_restoring();
-            self.stage.reel.clear(&mut self.stage.playback);
-            self.stage.player.jump(self.stage.session.now());
+            self.context.stage.reel.clear(&mut self.context.stage.playback);
+            self.context.stage.player.jump(self.context.stage.session.now());
         }
     }
 
@@ -134,7 +134,7 @@ impl Model {
 
     /// Whether the page is the whiteboard, the only one that can be presented.
     pub const fn shows_whiteboard(&self) -> bool {
-        matches!(self.page, Some(Page::Whiteboard(_)))
+        matches!(self.context.page, Some(Page::Whiteboard(_)))
     }
 
     pub fn show_page(&mut self, page: Page) -> Vec<Effect> {

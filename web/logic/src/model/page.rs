@@ -122,8 +122,8 @@ impl Model {
             }
             PageMsg::SelectBroker(number) => {
                 let place = usize::from(number).saturating_sub(1);
-                if let Some(broker) = self.stage.session.genesis().broker_ids().nth(place) {
-                    self.stage.selected = Some(Selection::Node(broker));
+                if let Some(broker) = self.context.stage.session.genesis().broker_ids().nth(place) {
+                    self.context.stage.selected = Some(Selection::Node(broker));
                 }
             }
             PageMsg::MenuOfSelected => {
@@ -197,7 +197,7 @@ impl Model {
     /// Switches the language once the translations for everything open are loaded. Until then `retry` is deferred.
     pub fn translate(&mut self, lang: Lang, retry: impl Into<Msg>) -> Vec<Effect> {
         let words = if i18n::is_known(lang) { None } else { Some(i18n::file(lang)) };
-        let files = words.into_iter().chain((self.activity.hooks().files)(self, lang)).collect();
+        let files = words.into_iter().chain(self.activity.files(lang)).collect();
         if let Some(effects) = self.fetch(files, retry) {
             return effects;
         }
@@ -209,7 +209,7 @@ impl Model {
         self.lang = lang;
         self.overlay.take_if(|overlay| matches!(overlay, Overlay::Popup(..)));
         self.filter.restart();
-        (self.activity.hooks().translate)(self);
+        self.drive(|activity, cx| activity.translate(cx));
         vec![Effect::ApplyAppearance]
     }
 

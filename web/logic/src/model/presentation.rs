@@ -7,7 +7,7 @@
 use crate::address::{Page, Place};
 use crate::i18n::caption::{self, Caption};
 use crate::model::experiment;
-use crate::model::{Effect, Model, Notice, PageMsg, PhonePanel, Tab, TimeMsg};
+use crate::model::{Context, Effect, Model, Notice, PageMsg, PhonePanel, Tab, TimeMsg};
 use kraftscope_messages::demonstration::Demonstration;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
@@ -154,7 +154,7 @@ impl Model {
         {
             return Vec::new();
         }
-        (self.activity.hooks().on_present)(self, msg)
+        self.drive(|activity, cx| activity.on_present(cx, msg))
     }
 
     pub fn on_present(&mut self, msg: PresentMsg) -> Vec<Effect> {
@@ -244,22 +244,9 @@ impl Model {
         self.presentation.plan.as_ref().map(|plan| plan.index)
     }
 
-    pub fn cue(&self) -> Option<&Cue> {
-        self.presentation
-            .plan
-            .as_ref()
-            .filter(|plan| !plan.is_suspended)
-            .and_then(|plan| plan.cues.get(plan.index))
-    }
-
     /// Whether a class waits for its plan after a reload.
     pub fn awaits_plan(&self) -> bool {
         self.presentation.plan.as_ref().is_some_and(|plan| plan.cues.is_empty())
-    }
-
-    /// Whether a slide covers the current activity.
-    pub fn shows_slide(&self) -> bool {
-        self.cue() == Some(&Cue::Slide)
     }
 
     /// Returns to the plan's editor when the presentation ends.
@@ -278,11 +265,6 @@ impl Model {
         vec![Effect::Save]
     }
 
-    /// Whether this key of the remote leads through the plan. The space bar plays, unless a slide is shown.
-    pub fn turns_cue(&self, pressed: &TimeMsg) -> bool {
-        self.cue().is_some() && (*pressed != TimeMsg::Toggle || self.shows_slide())
-    }
-
     pub fn show_cue(&mut self, index: usize, at_end: bool) {
         let Some(plan) = &mut self.presentation.plan else { return };
         let Some(cue) = plan.cues.get(index).cloned() else { return };
@@ -295,5 +277,25 @@ impl Model {
         self.selected = None;
         self.playback.pause();
         open_cue(self, cue, at_end);
+    }
+}
+
+impl Context {
+    pub fn cue(&self) -> Option<&Cue> {
+        self.presentation
+            .plan
+            .as_ref()
+            .filter(|plan| !plan.is_suspended)
+            .and_then(|plan| plan.cues.get(plan.index))
+    }
+
+    /// Whether a slide covers the current activity.
+    pub fn shows_slide(&self) -> bool {
+        self.cue() == Some(&Cue::Slide)
+    }
+
+    /// Whether this key of the remote leads through the plan. The space bar plays, unless a slide is shown.
+    pub fn turns_cue(&self, pressed: &TimeMsg) -> bool {
+        self.cue().is_some() && (*pressed != TimeMsg::Toggle || self.shows_slide())
     }
 }

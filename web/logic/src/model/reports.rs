@@ -9,7 +9,7 @@ impl Model {
     pub(crate) fn deliver_reports(&mut self) {
         while let Some(report) = self.playback.next_report() {
             experiment::on_report(self, report);
-            (self.activity.hooks().on_report)(self, report);
+            self.drive(|activity, cx| activity.on_report(cx, report));
             if !self.reports_for_screens.contains(&report) {
                 self.reports_for_screens.push(report);
             }

@@ -161,7 +161,7 @@ impl Model {
 
     /// Lets the group commit its first record, and crashes the member that reads the next one.
     fn crash_member(&mut self, group: Text) -> Option<()> {
-        self.stage.session.seek_time(self.stage.session.now() + COMMIT_SPAN);
+        self.context.stage.session.seek_time(self.context.stage.session.now() + COMMIT_SPAN);
         self.follow();
         let view = self.session.view();
         let owner = view.consumers.iter().find(|it| it.group == Some(group) && !it.positions.is_empty())?;

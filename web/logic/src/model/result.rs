@@ -16,7 +16,7 @@ pub const FORM: &str = "result-form";
 impl Model {
     /// The result that the caption states.
     pub fn report(&self) -> Option<Rc<Report>> {
-        (self.activity.hooks().report)(self)
+        self.activity.report(self)
     }
 
     /// Whether its form is on the stage. An excursion ends with it, unless its sequence is open.

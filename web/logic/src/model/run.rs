@@ -5,7 +5,7 @@ use super::job::{Job, PlanReport};
 use super::mode::genesis_in;
 use super::navigation::sandbox_genesis;
 use super::restart::Restart;
-use super::{ActMsg, Effect, Model, Notice, Overlay, PageMsg};
+use super::{ActMsg, Context, Effect, Model, Notice, Overlay, PageMsg};
 use crate::address::Place;
 use crate::model::experiment;
 use crate::run::session::{Plan, Session};
@@ -133,29 +133,6 @@ impl Model {
         Vec::new()
     }
 
-    /// Reports actions in a saved run that a later correction of the simulator made impossible.
-    pub fn report_unplayed(&mut self) {
-        let unplayed = self.session.unplayed();
-        if let Some(first) = unplayed.first() {
-            let args = vec![("n", unplayed.len().to_string()), ("what", first.message.clone())];
-            return self.notify(Notice::good("notice.unplayed", args));
-        }
-        self.report_gap(0);
-    }
-
-    /// Warns if the run has come to depend on something that a real cluster would treat differently, beyond the first
-    /// `known` such gaps.
-    pub fn report_gap(&mut self, known: usize) {
-        let Some(gap) = self.session.history().gaps().into_iter().nth(known) else { return };
-        if let Gap::Release(stand_in) = &gap {
-            self.report_gap(known + 1);
-            return self.report_stand_in(Some(stand_in));
-        }
-        let Some((key, args)) = text_of_gap(gap) else { return self.report_gap(known + 1) };
-        let back = self.notice.take().and_then(|notice| notice.back);
-        self.notify(Notice { back, ..Notice::good(key, args) });
-    }
-
     /// Says why something is not simulated, if there is such a gap. Returns whether there is.
     pub(super) fn refuses(&mut self, gap: Option<Gap>) -> bool {
         let Some((key, args)) = gap.and_then(text_of_gap) else { return false };
@@ -163,28 +140,9 @@ impl Model {
         true
     }
 
-    /// Adds to the current notice that a neighbouring release is simulated. An error is left as it is.
-    pub fn report_stand_in(&mut self, stand_in: Option<&StandIn>) {
-        let Some(StandIn { stated, release, .. }) = stand_in else { return };
-        if self.notice.as_ref().is_some_and(|notice| notice.bad) {
-            return;
-        }
-        let current = self.notice.take();
-        let before = current.as_ref().map(|notice| crate::i18n::t(self.lang, notice.key, &notice.args));
-        let args = vec![
-            ("before", before.unwrap_or_default()),
-            ("stated", stated.clone()),
-            ("release", release.to_string()),
-        ];
-        self.notify(Notice {
-            back: current.and_then(|notice| notice.back),
-            ..Notice::good("gap.release", args)
-        });
-    }
-
     /// What the stage shows, as text.
     pub fn text(&self) -> String {
-        (self.activity.hooks().text)(self)
+        self.activity.text(self)
     }
 
     pub fn run_text(&self) -> String {
@@ -221,7 +179,7 @@ impl Model {
             topic.partitions = 3;
         }
         self.begin(genesis);
-        self.stage.session.seek_time(self.stage.session.now() + Span::secs(1));
+        self.context.stage.session.seek_time(self.context.stage.session.now() + Span::secs(1));
         self.follow();
         let view = self.session.view();
         self.on_act(ActMsg::Line("crash rack:a".into()));
@@ -239,8 +197,11 @@ impl Model {
             Ok(session) => self.show(session, "notice.counterexample"),
             Err(what) => return self.notify(Notice::refusal(what)),
         }
-        let actions = self.stage.session.interventions().iter().map(|done| done.event.0);
-        self.stage.session.seek(StepId(actions.filter(|event| *event < end.0).min().unwrap_or(0).max(1) - 1));
+        let actions = self.context.stage.session.interventions().iter().map(|done| done.event.0);
+        self.context
+            .stage
+            .session
+            .seek(StepId(actions.filter(|event| *event < end.0).min().unwrap_or(0).max(1) - 1));
         self.follow();
         self.playback.play_until(end);
     }
@@ -326,6 +287,50 @@ impl Model {
         self.job = None;
         self.reel.playlist = None;
         self.reset_view();
+    }
+}
+
+impl Context {
+    /// Reports actions in a saved run that a later correction of the simulator made impossible.
+    pub fn report_unplayed(&mut self) {
+        let unplayed = self.session.unplayed();
+        if let Some(first) = unplayed.first() {
+            let args = vec![("n", unplayed.len().to_string()), ("what", first.message.clone())];
+            return self.notify(Notice::good("notice.unplayed", args));
+        }
+        self.report_gap(0);
+    }
+
+    /// Warns if the run has come to depend on something that a real cluster would treat differently, beyond the first
+    /// `known` such gaps.
+    pub fn report_gap(&mut self, known: usize) {
+        let Some(gap) = self.session.history().gaps().into_iter().nth(known) else { return };
+        if let Gap::Release(stand_in) = &gap {
+            self.report_gap(known + 1);
+            return self.report_stand_in(Some(stand_in));
+        }
+        let Some((key, args)) = text_of_gap(gap) else { return self.report_gap(known + 1) };
+        let back = self.notice.take().and_then(|notice| notice.back);
+        self.notify(Notice { back, ..Notice::good(key, args) });
+    }
+
+    /// Adds to the current notice that a neighbouring release is simulated. An error is left as it is.
+    pub fn report_stand_in(&mut self, stand_in: Option<&StandIn>) {
+        let Some(StandIn { stated, release, .. }) = stand_in else { return };
+        if self.notice.as_ref().is_some_and(|notice| notice.bad) {
+            return;
+        }
+        let current = self.notice.take();
+        let before = current.as_ref().map(|notice| crate::i18n::t(self.lang, notice.key, &notice.args));
+        let args = vec![
+            ("before", before.unwrap_or_default()),
+            ("stated", stated.clone()),
+            ("release", release.to_string()),
+        ];
+        self.notify(Notice {
+            back: current.and_then(|notice| notice.back),
+            ..Notice::good("gap.release", args)
+        });
     }
 
     /// Clears all state that referred to the previously displayed run.

@@ -74,11 +74,15 @@ impl Model {
         self.act(&actions);
         // Replicas time out at once, so their beats would be over before the crash has been shown.
         if scene != Subject::Quorum
-            && let Some(shot) = self.stage.reel.shot()
+            && let Some(shot) = self.context.stage.reel.shot()
         {
-            self.stage.session.seek(shot.beat.to.event);
+            self.context.stage.session.seek(shot.beat.to.event);
             self.follow();
-            self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before);
+            self.context.stage.reel.show_action(
+                &self.context.stage.session,
+                &mut self.context.stage.playback,
+                before,
+            );
         }
         experiment::pause_after_move(self);
         self.notify(Notice::good("touch.split", Vec::new()).with_button("notice.undo", ActMsg::Undo));

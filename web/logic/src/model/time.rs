@@ -2,7 +2,7 @@
 
 use super::experiment::{self, Prompt, Scope};
 use super::job::Job;
-use super::{Effect, Model, Notice, Overlay, StepSize};
+use super::{Context, Effect, Model, Notice, Overlay, StepSize};
 use crate::run::player::Pace;
 use crate::run::reel::Skip;
 use kraftscope_core::beats::Position;
@@ -71,7 +71,7 @@ impl Model {
         if self.maybe_move_by_rows(&msg) {
             return vec![Effect::Save];
         }
-        (self.activity.hooks().on_time)(self, msg)
+        self.drive(|activity, cx| activity.on_time(cx, msg))
     }
 
     pub fn on_time(&mut self, msg: TimeMsg) -> Vec<Effect> {
@@ -156,21 +156,11 @@ impl Model {
         }
     }
 
-    /// Computes these lines, rewinds, and plays them up to the event that `find_end` chooses.
-    pub fn watch(&mut self, lines: &[String], find_end: fn(&mut Model) -> StepId) {
-        let began = self.session.event();
-        let start_time = self.session.now();
-        if let Err(what) = self.session.play(lines) {
-            self.notify(Notice::refusal(what));
+    /// Computes these lines, rewinds, and plays them.
+    pub fn watch(&mut self, lines: &[String]) {
+        if !self.play_script(lines, |cx| cx.session.event()) {
+            self.watched();
         }
-        let end = find_end(self);
-        if end <= began {
-            return self.watched();
-        }
-        self.session.seek(began);
-        self.session.wait(start_time);
-        self.follow();
-        self.playback.play_until(end);
     }
 
     /// Goes to the end of the script that is playing.
@@ -195,19 +185,12 @@ impl Model {
         }
     }
 
-    /// Pauses, moves the cursor and updates the clock to match.
-    pub fn hold(&mut self, travel: impl FnOnce(&mut Model)) {
-        self.playback.pause();
-        travel(self);
-        self.follow();
-    }
-
     fn forward(&mut self) {
         if self.step == StepSize::Beat {
             return self.next_beat();
         }
         self.playback.pause();
-        self.stage.reel.clear(&mut self.stage.playback);
+        self.context.stage.reel.clear(&mut self.context.stage.playback);
         match self.step {
             // Animate the message's arrival. A second press, or having nothing left to animate, ends the step
             // immediately.
@@ -316,14 +299,14 @@ impl Model {
     }
 
     pub(super) fn pass_run(&mut self, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
-        self.stage.player.measure(wall, self.stage.playback.is_playing());
+        self.context.stage.player.measure(wall, self.context.stage.playback.is_playing());
         if self.job.is_none() && self.plays_beats() {
             return self.pass_beats(wall, go_on);
         }
         if !self.clock_moves() || self.job.is_some() {
             return false;
         }
-        self.stage.reel.clear(&mut self.stage.playback);
+        self.context.stage.reel.clear(&mut self.context.stage.playback);
         let adaptive = !matches!(self.player.pace, Pace::Constant(_));
         let before = self.session.event();
         let mut left = Some(wall);
@@ -355,5 +338,37 @@ impl Model {
         self.session.arrive();
         self.report_move();
         self.session.event() != before
+    }
+}
+
+impl Context {
+    /// Computes these lines, rewinds, and plays them up to the event that `find_end` chooses. Returns whether there is
+    /// anything to play.
+    pub(crate) fn play_script(
+        &mut self,
+        lines: &[String],
+        find_end: impl FnOnce(&mut Context) -> StepId,
+    ) -> bool {
+        let began = self.session.event();
+        let start_time = self.session.now();
+        if let Err(what) = self.session.play(lines) {
+            self.notify(Notice::refusal(what));
+        }
+        let end = find_end(self);
+        if end <= began {
+            return false;
+        }
+        self.session.seek(began);
+        self.session.wait(start_time);
+        self.follow();
+        self.playback.play_until(end);
+        true
+    }
+
+    /// Pauses, moves the cursor and updates the clock to match.
+    pub fn hold(&mut self, travel: impl FnOnce(&mut Context)) {
+        self.playback.pause();
+        travel(self);
+        self.follow();
     }
 }

@@ -237,7 +237,7 @@ impl Model {
 
     /// Moves the cursor towards the moment that was found.
     fn approach(&mut self, search: &Lookahead, events: u64) -> Option<Discovery> {
-        self.stage.reel.clear(&mut self.stage.playback);
+        self.context.stage.reel.clear(&mut self.context.stage.playback);
         for _ in 0..events {
             if self.session.event() >= search.copy.event() || !self.session.roll() {
                 self.session.arrive();

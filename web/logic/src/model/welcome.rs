@@ -71,7 +71,7 @@ impl Model {
         if let Some(controller) = down
             && self.session.event() == self.session.end()
             && self.result_of_press().is_some()
-            && self.stage.session.act(self.position().time, &[Action::Start(controller)]).is_ok()
+            && self.context.stage.session.act(self.position().time, &[Action::Start(controller)]).is_ok()
         {
             self.session.join_last_actions();
         }
@@ -91,7 +91,9 @@ impl Model {
                 _ => drop(self.start_beat(|| true)),
             }
         }
-        if let Some(time) = self.stage.reel.advance(&mut self.stage.session, playback.millis, || true) {
+        if let Some(time) =
+            self.context.stage.reel.advance(&mut self.context.stage.session, playback.millis, || true)
+        {
             self.player.jump(time);
             if !self.reel.is_moving() {
                 self.playback.end_step();

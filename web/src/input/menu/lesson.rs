@@ -1,6 +1,5 @@
 //! The menus of a lesson: the actions that the course has taught and those that the card's goal needs, in plain words.
 
-use crate::activities::lesson::LessonState;
 use crate::input::menu::Item;
 use crate::input::menu::task::SPECIALISED;
 use crate::model::Model;
@@ -18,11 +17,7 @@ const MIN_BURST_RECORDS: u32 = 3;
 /// The items of `target`'s menu that the open lesson offers. A speaker, and a student who has opened the sandbox's
 /// tools, get all of them.
 pub(crate) fn in_lesson(mut items: Vec<Item>, target: Selection, model: &Model) -> Vec<Item> {
-    let state = if model.is_quiet() && !model.presentation.is_on {
-        model.activity.get::<LessonState>()
-    } else {
-        None
-    };
+    let state = if model.is_quiet() && !model.presentation.is_on { model.activity.lesson() } else { None };
     let Some(state) = state else { return items };
     let goal = state.now().goal.as_ref();
     if matches!(target, Selection::Node(node) if node.kind() == NodeKind::Controller)
@@ -65,7 +60,6 @@ fn sends_many(goal: &Goal) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activities::States;
     use crate::activities::lesson::LessonMsg;
     use crate::i18n::Lang;
     use crate::model::{ActMsg, PageMsg};

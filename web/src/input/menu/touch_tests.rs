@@ -1,7 +1,6 @@
 //! Messages, timers and the split vote, from the click to the script.
 
 use super::{Item, of, of_message, split_vote};
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::live::{self, LiveMsg};

@@ -6,7 +6,6 @@ mod pointing;
 mod story;
 mod survival;
 
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::Lang;

@@ -1,7 +1,6 @@
 //! The question that the audience votes on, from a card, a drill or the lecturer's plan.
 
 use super::open_question;
-use crate::activities::lesson::LessonState;
 use crate::activities::lesson::stops::{self, Stop};
 use crate::i18n::words::Words;
 use crate::model::Model;
@@ -75,7 +74,7 @@ impl Ballot {
     }
 
     fn of_card(model: &Model) -> Option<Ballot> {
-        let state = model.activity.get::<LessonState>()?;
+        let state = model.activity.lesson()?;
         let predict = state.now().predict.as_ref()?;
         let filled = |line: &[Inline]| line.iter().map(|run| run.filled(&state.figures)).collect::<Vec<_>>();
         let is_open = state.open_question().is_some();

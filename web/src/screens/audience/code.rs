@@ -1,7 +1,6 @@
 //! The QR code for the card, the question or the moment on the screen, or what to do if there can be none.
 
 use super::{Audience, AudienceMsg, Room, open_question};
-use crate::activities::consequence::ConsequenceState;
 use crate::address::{Address, Place};
 use crate::i18n::{Lang, tr};
 use crate::model::{Model, Overlay, PageMsg, PresentMsg, RunMsg};
@@ -83,7 +82,7 @@ fn targets(screens: &Screens, model: &Model) -> Vec<(&'static str, Address)> {
     if model.shows_whiteboard() {
         return model.place().into_iter().map(|place| ("material", place.into())).collect();
     }
-    if let Some(state) = model.activity.get::<ConsequenceState>() {
+    if let Some(state) = model.activity.consequence() {
         return vec![("moment", Place::Run(state.run.clone()).into())];
     }
     if let Some(open) = open_question(screens, model) {

@@ -1,6 +1,5 @@
 use super::*;
-use crate::activities::States;
-use crate::activities::consequence::{self, ConsequenceState};
+use crate::activities::consequence::{self};
 use crate::activities::lesson::{LessonMsg, stops};
 use crate::activities::open::OpenMsg;
 use crate::address::Place;
@@ -49,7 +48,7 @@ fn the_code_opens_the_same_card_and_the_remote_closes_it_without_moving() {
     let stop = stops::stop(&page.model);
     assert_eq!(scan(&mut page).model.place(), Some(Place::Lesson("04-isr".into(), Some(3))));
     press(&mut page, "PageDown");
-    assert_eq!((stops::stop(&page.model), page.model.overlay), (stop, None));
+    assert_eq!((stops::stop(&page.model), page.model.context.overlay), (stop, None));
 }
 
 #[test]
@@ -128,7 +127,7 @@ fn the_choice_of_the_class_is_carried_out_and_the_class_returns_to_its_question(
         assert_eq!(imposed, asked.rule_override(asked.situation.choices()[0]));
         let has_returned = (0..100).any(|_| {
             press(&mut page, way_back);
-            page.model.activity.get::<ConsequenceState>().is_none()
+            page.model.activity.consequence().is_none()
         });
         assert_eq!((has_returned, page.model.cue_index()), (true, cue));
         press(&mut page, "PageDown");
@@ -147,7 +146,7 @@ fn the_right_answer_of_the_class_is_carried_out_in_every_drill() {
         assert_eq!(page.model.subject().partition(), asked.decision.partition, "{rule}");
         assert_eq!(page.model.session.history().rule_override(), None, "{rule}");
         let mut captions = Vec::new();
-        while page.model.activity.get::<ConsequenceState>().is_some() {
+        while page.model.activity.consequence().is_some() {
             captions.extend(consequence::narration(&page.model));
             assert!(captions.len() < 12, "{rule}: {captions:?}");
             press(&mut page, "PageDown");

@@ -2,7 +2,6 @@
 
 use super::tests::{drop_file, file_with, other_browser, saved};
 use super::*;
-use crate::activities::States;
 use crate::activities::challenge::task::TaskMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::address::Place;

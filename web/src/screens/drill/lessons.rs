@@ -3,7 +3,6 @@
 use super::progress::ProgressStore;
 use super::round::CardId;
 use crate::activities::exercise::excerpt;
-use crate::activities::lesson::LessonState;
 use crate::i18n::{Lang, tr};
 use crate::model::Model;
 use crate::model::excursion::{Bounds, Excursion};
@@ -25,7 +24,7 @@ impl LessonTracker {
     /// Records new answers in the open lesson. An audience's answers are not the user's.
     pub(super) fn follow(&mut self, model: &Model, store: &mut ProgressStore) {
         // A wrong answer's story suspends the lesson at once.
-        let lesson = model.stack().find_map(|activity| activity.get::<LessonState>());
+        let lesson = model.stack().find_map(|activity| activity.lesson());
         let Some(state) = lesson.filter(|state| state.own.is_none()) else {
             self.open = None;
             return;

@@ -26,7 +26,6 @@ pub use round::Reply;
 pub(crate) use view::view;
 
 use super::Context;
-use crate::activities::exercise::ExerciseState;
 use crate::address::round::RoundKind;
 use crate::address::{Page, Place};
 use crate::model::Model;
@@ -124,8 +123,7 @@ impl Drills {
             }
             return;
         }
-        let Some(Place::Drill(name, seed)) = cx.model.activity.get::<ExerciseState>().map(|it| &it.place)
-        else {
+        let Some(Place::Drill(name, seed)) = cx.model.activity.exercise().map(|it| &it.place) else {
             self.opened = None;
             return;
         };

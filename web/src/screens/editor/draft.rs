@@ -1,7 +1,7 @@
 //! Decides what the editor starts with, and has the worker draft a lesson from a run or a drawing.
 
 use super::{Editor, EditorMsg, FIELD, Opening, fingerprint};
-use crate::activities::lesson::{self, LessonMsg, LessonState};
+use crate::activities::lesson::{self, LessonMsg};
 use crate::address::Place;
 use crate::i18n::t;
 use crate::model::Notice;
@@ -67,7 +67,7 @@ impl Editor {
                 self.panel.draft.keep(Kind::Lesson);
                 self.update(EditorMsg::Play, cx);
                 // All drafts have the same title, so the preview would stay on the card of an earlier one.
-                if cx.model.activity.get::<LessonState>().is_some_and(|open| open.own.is_some()) {
+                if cx.model.activity.lesson().is_some_and(|open| open.own.is_some()) {
                     cx.send(LessonMsg::Card(0));
                 }
                 cx.run(Command::Select(FIELD, 0, 0));

@@ -1,5 +1,4 @@
 use super::*;
-use crate::activities::States;
 use crate::address::Place;
 use crate::model::{ActMsg, Effect};
 use crate::platform::storage::testing::{self, Tab};

@@ -3,8 +3,8 @@
 use super::attempt::Attempt;
 use super::form::Form;
 use super::state::State;
+use crate::activities::challenge::task;
 use crate::activities::challenge::task::{TaskMsg, TaskState};
-use crate::activities::challenge::{ChallengeState, task};
 use crate::model::Model;
 use crate::model::coursework::homework::Work;
 use crate::screens::{Command, Context};
@@ -23,7 +23,7 @@ pub(super) struct ChallengeTask {
 }
 
 fn open_task(model: &Model) -> Option<&TaskState> {
-    model.activity.get::<ChallengeState>()?.homework.as_ref()
+    model.activity.challenge()?.homework.as_ref()
 }
 
 /// Erases the work on the open task, and starts it again.

@@ -74,7 +74,7 @@ fn answers_of_the_first_edition_keep_their_points_without_their_situations() {
 
 #[test]
 fn all_drills_fit_a_course_system_and_keep_their_points_beside_every_other_item() {
-    let catalog = answer(&[]).model.coursework.catalog.entries;
+    let catalog = answer(&[]).model.context.coursework.catalog.entries;
     let mut drills = Task::default();
     let mut state = State::default();
     for (number, drill) in (1..).zip(catalog.iter().filter_map(|entry| entry.item.drill())) {

@@ -1,5 +1,4 @@
 use super::*;
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::model::coursework::homework::Work;

@@ -19,7 +19,7 @@ pub(crate) use units::duration;
 
 use super::homework::{FormMsg, attempt_key, to_replies};
 use super::{Client, Command, Context};
-use crate::activities::exercise::{ExerciseMsg, ExerciseState, Moment};
+use crate::activities::exercise::{ExerciseMsg, Moment};
 use crate::activities::open::Open;
 use crate::address::Place;
 use crate::i18n::Lang;
@@ -144,7 +144,7 @@ pub(super) fn sync(open: &mut Option<Incident>, cx: &mut Context<'_>) {
     let exercise = cx
         .model
         .activity
-        .get::<ExerciseState>()
+        .exercise()
         .filter(|it| !it.is_lab() && !it.is_round() && !cx.model.shows_checklist());
     match (open.as_mut(), exercise) {
         (None, None) => {}

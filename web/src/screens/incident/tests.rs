@@ -1,6 +1,5 @@
 use super::prompt::Prompt;
 use super::*;
-use crate::activities::States;
 use crate::platform::storage;
 use crate::screens::test_page::TestPage;
 

@@ -14,7 +14,7 @@ pub use panel::{LabTab, Point};
 pub(crate) use view::view;
 
 use super::{Client, Command, Context};
-use crate::activities::exercise::{ExerciseMsg, ExerciseState, Moment};
+use crate::activities::exercise::{ExerciseMsg, Moment};
 use crate::address::Place;
 use crate::i18n::{Lang, t, tr};
 use crate::model::coursework::homework::Work;
@@ -89,7 +89,7 @@ pub struct Lab {
 }
 
 pub(super) fn sync(open: &mut Option<Lab>, cx: &mut Context<'_>) {
-    let wanted = cx.model.activity.get::<ExerciseState>().and_then(|exercise| match &exercise.place {
+    let wanted = cx.model.activity.exercise().and_then(|exercise| match &exercise.place {
         Place::Lab(name, rule) => Some((name, rule, exercise.covered)),
         _ => None,
     });
@@ -230,9 +230,7 @@ impl Lab {
         self.notebook = Notebook::load(&self.name);
         self.set_rule(self.notebook.rule.clone().unwrap_or_else(|| brief.start.clone()), cx);
         self.brief = Some(Ok(brief));
-        if let Some(Place::Lab(_, Some(rule))) =
-            cx.model.activity.get::<ExerciseState>().map(|it| it.place.clone())
-        {
+        if let Some(Place::Lab(_, Some(rule))) = cx.model.activity.exercise().map(|it| it.place.clone()) {
             self.panel = Panel::default();
             self.use_rule(&rule, cx);
         }

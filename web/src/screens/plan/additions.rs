@@ -121,7 +121,6 @@ impl Plans {
 mod tests {
     use super::super::Entry;
     use super::*;
-    use crate::activities::States;
     use crate::activities::compare;
     use crate::address::Place;
     use crate::model::{ActMsg, PresentMsg, TimeMsg};

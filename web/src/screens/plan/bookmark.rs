@@ -2,7 +2,6 @@
 
 use super::class::MINUTE_MS;
 use super::minutes_before;
-use crate::activities::lesson::LessonState;
 use crate::activities::present::place::CuePlace;
 use crate::model::Model;
 use crate::platform::{self, date};
@@ -100,7 +99,7 @@ impl View for StoredPlace {
 
 /// The names in the lesson that is being presented.
 fn card_names(model: &Model) -> CardNames<'static> {
-    model.activity.get::<LessonState>().map(|state| CardNames::of(state.chapter.name)).unwrap_or_default()
+    model.activity.lesson().map(|state| CardNames::of(state.chapter.name)).unwrap_or_default()
 }
 
 pub(super) fn save_place(step: &str, place: &CuePlace, model: &Model) {

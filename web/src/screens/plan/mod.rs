@@ -42,7 +42,7 @@ pub(crate) use slides::{has_headlines, notes, slide, step_title, takeaway};
 use super::drafts::{DraftMsg, Kind};
 use super::view_state::ViewState;
 use super::{AppMsg, Client, Command, Context, assign};
-use crate::activities::demonstration::{DemonstrationState, Rehearsal};
+use crate::activities::demonstration::Rehearsal;
 use crate::activities::present::place::CuePlace;
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
@@ -273,7 +273,7 @@ impl Plans {
         }
         self.store_rehearsal(is_editing || self.memory.is_rehearsing);
         // A demonstration has no controls outside its class.
-        if cx.model.cue_index().is_none() && cx.model.activity.get::<DemonstrationState>().is_some() {
+        if cx.model.cue_index().is_none() && cx.model.activity.demonstration().is_some() {
             let page = cx.model.page.take();
             cx.model.leave_guided();
             cx.model.page = page;

@@ -4,7 +4,6 @@ use super::bookmark::Vote;
 use super::class::Part;
 use super::slides::current;
 use super::{Plans, pictures};
-use crate::activities::demonstration::DemonstrationState;
 use crate::i18n::{Lang, tr};
 use crate::model::{Model, PresentMsg};
 use crate::screens::Link;
@@ -66,7 +65,7 @@ impl Plans {
         let (picture, is_revealed) = match part {
             Part::Vote { is_revealed } => (None, is_revealed),
             Part::Material => {
-                let frame = model.activity.get::<DemonstrationState>()?.index;
+                let frame = model.activity.demonstration()?.index;
                 let press = *pictures::presses(&class.open, step).get(frame)?;
                 (Some(press.picture), press.is_revealed?)
             }

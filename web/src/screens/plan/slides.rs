@@ -3,7 +3,6 @@
 use super::class::{Class, Part, material};
 use super::outline::{self, taught};
 use super::{Plans, minutes_before};
-use crate::activities::challenge::ChallengeState;
 use crate::activities::lesson::stops;
 use crate::activities::present::place;
 use crate::i18n::{Lang, t, tr};
@@ -126,10 +125,8 @@ pub(crate) fn has_headlines(plans: &Plans, model: &Model) -> bool {
 
 /// What the presented challenge shows, once its solution has ended.
 pub(crate) fn takeaway(plans: &Plans, model: &Model) -> Vec<Inline> {
-    let Some(attempt) = model
-        .activity
-        .get::<ChallengeState>()
-        .filter(|it| it.solved.is_some() && model.playback.end().is_none())
+    let Some(attempt) =
+        model.activity.challenge().filter(|it| it.solved.is_some() && model.playback.end().is_none())
     else {
         return Vec::new();
     };

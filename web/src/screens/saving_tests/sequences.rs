@@ -8,7 +8,6 @@
 //! The browser case in `web/browser/src/cases/course_sequences.js` does the same in a course system.
 
 use super::*;
-use crate::activities::States;
 use crate::model::coursework::record::Record;
 use crate::screens::grading::Decisions;
 use crate::screens::{Input, assign};

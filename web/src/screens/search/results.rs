@@ -286,7 +286,7 @@ impl Sources<'_> {
 
     /// Whether this card answers homework, or the question on the screen.
     fn gives_away(&self, name: &str, card: usize) -> bool {
-        let lesson = self.model.activity.get::<LessonState>();
+        let lesson = self.model.activity.lesson();
         let is_asked = |open: &LessonState| {
             (open.chapter.name, open.index + 1) == (name, card) && open.open_question().is_some()
         };

@@ -294,7 +294,7 @@ fn a_passage_rests_at_its_answer_in_any_language_and_after_a_reload() {
         |model: &Model| (model.place(), model.session.event(), model.caption(), model.playback.is_playing());
     let english = shown(&page.model);
     assert!(english.2.is_some() && !english.3);
-    assert!(page.model.activity.get::<LessonState>().is_some_and(LessonState::is_done));
+    assert!(page.model.activity.lesson().is_some_and(LessonState::is_done));
     assert_eq!(shown(&crate::activities::open::reloaded(&page.model)), english);
     page.send(PageMsg::SetLang(Lang::Chinese));
     assert!(page.model.caption().is_some_and(|caption| !caption.sentence().is_ascii()));

@@ -1,6 +1,5 @@
 //! The ways in which the page used to forget, one by one.
 
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::compare::CompareMsg;
 use crate::activities::lesson::LessonMsg;

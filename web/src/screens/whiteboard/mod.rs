@@ -172,7 +172,7 @@ impl Whiteboard {
         } else {
             self.errand = None;
             self.tour.is_playing = false;
-            if cx.model.activity.get::<DrawnState>().is_none() {
+            if cx.model.activity.drawn().is_none() {
                 self.solver.stop(cx);
             }
         }
@@ -340,7 +340,10 @@ impl Whiteboard {
 }
 
 fn refuse(limit: Limit, cx: &mut Context<'_>) {
-    cx.model.notify(Notice::bad("board.unchanged", vec![("why", sentences::limit(cx.model.lang, limit))]));
+    cx.model.context.notify(Notice::bad(
+        "board.unchanged",
+        vec![("why", sentences::limit(cx.model.context.lang, limit))],
+    ));
 }
 
 /// The text of the drawing that a link names.

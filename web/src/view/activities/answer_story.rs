@@ -45,13 +45,13 @@ fn words(model: &Model, state: &StoryState) -> Html {
 
 /// The title and the text of a presentation's strip.
 pub(crate) fn projected(model: &Model) -> Option<(String, Html)> {
-    let state = model.activity.get::<StoryState>()?;
+    let state = model.activity.answer_story()?;
     Some((tr(model.lang, "lesson.story.title"), words(model, state)))
 }
 
 /// What takes the place of the lesson's card.
 pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
-    let state = model.activity.get::<StoryState>()?;
+    let state = model.activity.answer_story()?;
     let lang = model.lang;
     let title = tr(lang, "lesson.story.title");
     let is_over = shows_harm(model);

@@ -20,11 +20,7 @@ struct CardProps {
 
 /// The open claim, for the sidebar.
 pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
-    let props = CardProps {
-        lang: model.lang,
-        state: model.activity.get::<ClaimState>()?.clone(),
-        send: send.clone(),
-    };
+    let props = CardProps { lang: model.lang, state: model.activity.claim()?.clone(), send: send.clone() };
     Some(memo(|props: &CardProps| claim(props.lang, &props.state, &props.send), props))
 }
 

@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 /// The stage of free play, below a way back for a presentation and an embed, which have no toolbar.
 pub(crate) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
-    let Some(state) = model.activity.get::<DrawnState>().filter(|it| !it.continuation.is_answer()) else {
+    let Some(state) = model.activity.drawn().filter(|it| !it.continuation.is_answer()) else {
         return stage;
     };
     let label = format!("‹ {}", tr(model.lang, "board.back"));

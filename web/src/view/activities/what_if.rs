@@ -68,7 +68,7 @@ pub(crate) fn list(model: &Model, send: &Dispatcher) -> Html {
 
 /// The stage, below a banner if it shows a what-if.
 pub(crate) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
-    let Some(what_if) = model.activity.get::<WhatIfState>() else { return stage };
+    let Some(what_if) = model.activity.what_if() else { return stage };
     html! {
         <div class="what-if-frame" data-testid="what-if" data-over={model.shows_ending().to_string()}>
             <div class="what-if-banner">
@@ -90,7 +90,7 @@ fn return_label(lang: Lang, what_if: &WhatIfState) -> String {
 }
 
 fn heading(model: &Model) -> String {
-    let is_unattended = model.activity.get::<WhatIfState>().is_some_and(|it| it.interrupts_demonstration);
+    let is_unattended = model.activity.what_if().is_some_and(|it| it.interrupts_demonstration);
     match what_if_progress(model) {
         _ if model.shows_ending() && is_unattended => tr(model.lang, "what-if.outcome.unattended"),
         _ if model.shows_ending() => tr(model.lang, "what-if.outcome"),
@@ -116,7 +116,7 @@ fn outcome(model: &Model, what_if: &WhatIfState) -> Html {
 
 /// The title and the text of a presentation's strip during a what-if.
 pub(crate) fn projected(model: &Model) -> Option<(String, Html)> {
-    let what_if = model.activity.get::<WhatIfState>()?;
+    let what_if = model.activity.what_if()?;
     if model.shows_ending() {
         return Some((heading(model), outcome(model, what_if)));
     }
@@ -129,14 +129,13 @@ pub(crate) fn projected(model: &Model) -> Option<(String, Html)> {
 
 /// The switch between the form and the scene, at the end of a what-if.
 pub(crate) fn buttons(model: &Model) -> Vec<PromptButton> {
-    let has_form =
-        model.activity.get::<WhatIfState>().is_some() && model.shows_ending() && !model.shows_sequence();
+    let has_form = model.activity.what_if().is_some() && model.shows_ending() && !model.shows_sequence();
     Vec::from_iter(has_form.then(|| model.form_button()))
 }
 
 /// What takes the place of a lesson's card during a what-if.
 pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
-    let what_if = model.activity.get::<WhatIfState>()?;
+    let what_if = model.activity.what_if()?;
     let lang = model.lang;
     let words = if model.shows_ending() { outcome(model, what_if) } else { caption(&what_if_text(model)) };
     let enabled = [!model.is_at_start(), true, !model.shows_ending()];

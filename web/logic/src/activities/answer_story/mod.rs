@@ -5,17 +5,17 @@
 #[cfg(test)]
 mod tests;
 
-use super::lesson::{LessonMsg, LessonState};
+use super::lesson::LessonMsg;
 use super::what_if::concerns_origin;
 use crate::address::Place;
 use crate::i18n::story;
 use crate::model::activity::{
-    Act, Activity, Explain, Hooks, Intent, MAIN_BUTTON, Permissions, Profile, Rank, Status,
+    Act, Activity, Explain, Handled, Intent, MAIN_BUTTON, Permissions, Profile, Rank, Status,
 };
 use crate::model::excursion::{Ending, Excursion};
 use crate::model::navigation::Section;
 use crate::model::saved::SavedActivity;
-use crate::model::{ActivityMsg, Effect, Model, Msg, TimeMsg};
+use crate::model::{ActivityMsg, Context, Effect, Model, Msg, TimeMsg};
 use crate::run::reel::playlist::{Playlist, Step};
 use crate::run::session::Session;
 use kraftscope_core::account::Story;
@@ -78,8 +78,21 @@ impl Activity for StoryState {
         }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks { intercept, ..Hooks::USUAL }
+    /// The end of a story is its last step. A message for the lesson ends the story first.
+    fn intercept(&mut self, cx: &mut Context, msg: &Msg) -> Handled {
+        if *msg == TimeMsg::ToEnd.into()
+            && let Some(end) = cx.playlist().and_then(|playlist| playlist.steps.last()).map(Step::end)
+        {
+            cx.playback.pause();
+            cx.request(move |model| model.show_before(end));
+        } else if concerns_origin(msg) {
+            let msg = msg.clone();
+            cx.request_effects(Model::leave_excursion);
+            cx.request_effects(|model| model.update(msg));
+        } else {
+            return Handled::No;
+        }
+        Handled::Yes
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
@@ -115,7 +128,7 @@ pub(crate) fn restore(model: &mut Model, (card, option, precedes_answer): (usize
 
 /// Opens a story of the open lesson. `then` shows Kafka's choice on return.
 pub fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: Option<Msg>) -> Vec<Effect> {
-    let Some(lesson) = model.activity.get::<LessonState>() else { return Vec::new() };
+    let Some(lesson) = model.activity.lesson() else { return Vec::new() };
     let Some(step) = lesson.lesson.cards.get(card) else { return Vec::new() };
     let (Some(story), Some(predict)) = (step.story(option), &step.predict) else { return Vec::new() };
     let mut run = match story.run(&lesson.lesson, card) {
@@ -171,15 +184,4 @@ fn loss_beat(run: &mut StoryRun) -> Option<Beat> {
     let loss = story::loss_beat(run.history.genesis().mode, run.subject, to, &passage)?;
     run.history.step()?;
     Some(Beat { to: Position::of(&run.history), ..loss })
-}
-
-/// The end of a story is its last step. A message for the lesson ends the story first.
-fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
-    if *msg == TimeMsg::ToEnd.into() {
-        let end = model.playlist()?.steps.last()?.end();
-        model.playback.pause();
-        model.show_before(end);
-        return Some(Vec::new());
-    }
-    concerns_origin(msg).then(|| [model.leave_excursion(), model.update(msg.clone())].concat())
 }

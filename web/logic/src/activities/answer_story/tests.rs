@@ -1,7 +1,6 @@
 //! Stories, opened as a student and as a class would.
 
 use super::{OpenStory, StoryState, progress, shows_harm};
-use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::lesson::stories::offered;
 use crate::i18n::Lang;
@@ -15,7 +14,7 @@ fn open(name: &str, card: usize) -> Model {
 }
 
 fn story(model: &Model) -> Option<&StoryState> {
-    model.activity.get()
+    model.activity.answer_story()
 }
 
 fn step_count(model: &Model) -> usize {

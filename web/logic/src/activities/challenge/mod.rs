@@ -7,16 +7,16 @@ pub mod authoring;
 pub mod saved;
 pub mod task;
 
-use crate::activities::what_if;
 use crate::address::Place;
+use crate::i18n::Lang;
 use crate::i18n::caption::distinct;
-use crate::model::activity::{Act, Activity, Attempt, Explain, Hooks, Permissions, Profile, Status};
+use crate::model::activity::{Act, Activity, Attempt, Explain, OpenActivity, Permissions, Profile, Status};
 use crate::model::coursework::homework::Work;
 use crate::model::experiment::{self, Scope};
 use crate::model::navigation::Section;
 use crate::model::opening::OpenError;
 use crate::model::saved::SavedActivity;
-use crate::model::{ActivityMsg, Effect, Model, Msg, Notice, PresentMsg, TimeMsg, coursework};
+use crate::model::{ActivityMsg, Context, Effect, Model, Msg, Notice, PresentMsg, TimeMsg, coursework};
 use crate::run::session::Session;
 use authoring::Draft;
 use kraftscope_core::time::{Span, Time};
@@ -127,6 +127,59 @@ impl ChallengeState {
         let solved = self.solved?;
         Some(format!("{} {solved} done", self.words.name))
     }
+
+    /// Starts again, with the hints and the answers so far. With `shown`, the new attempt is the solution's.
+    fn restart(&self, cx: &mut Context, shown: bool) {
+        let old = self.clone();
+        cx.request(move |model| {
+            model.forget_attempt();
+            start_attempt(model, (*old.definition).clone(), (*old.words).clone(), |attempt, _| {
+                attempt.hints = old.hints;
+                attempt.next = old.next;
+                attempt.homework = old.homework.map(|homework| TaskState { link: None, ..homework });
+                attempt.shown = shown;
+            });
+        });
+    }
+
+    fn show_solution(&self, cx: &mut Context) {
+        let Some(solution) = self.definition.solutions.first().cloned() else { return };
+        self.restart(cx, true);
+        cx.request(move |model| model.watch(&solution));
+    }
+
+    /// Re-evaluates the challenge's goals. Returns what to store if they have just been reached.
+    fn check(&mut self, cx: &mut Context, stops_at_result: bool) -> Option<Effect> {
+        let watching = cx.playback.end().is_some();
+        let now = cx.session.now();
+        if self.settle_until.is_some_and(|until| now >= until) {
+            self.settle_until = None;
+            cx.playback.pause();
+        }
+        if self.solved.is_some() || watching || self.waits() {
+            return None;
+        }
+        let history = cx.session.history();
+        self.actions = self.begins.actions(history);
+        self.is_before_start = !self.begins.is_kept(history);
+        let mut lines = self.begins.own(history).iter().map(|done| cx.session.line(&done.action));
+        self.forbidden = lines.find(|line| self.definition.forbids(line));
+        self.reached = self.definition.reached(history);
+        if self.is_before_start || self.forbidden.is_some() || !self.reached.iter().all(|reached| *reached) {
+            return None;
+        }
+        if let Some(homework) = &mut self.homework {
+            homework.solve(&self.begins, history);
+        }
+        self.solved = Some(self.actions);
+        self.settle_until = (cx.playback.is_playing() && !stops_at_result).then_some(now + SETTLING);
+        let record = self.record();
+        if !self.shown {
+            let script = Some(Answer::script_of(&self.begins, history).join("\n"));
+            cx.request(|model| model.report_work(Work { script, solved: Some(true), ..Work::default() }));
+        }
+        Some(record.map_or(Effect::Save, Effect::Progress))
+    }
 }
 
 /// The text of a user-written challenge, taken from its definition.
@@ -165,13 +218,37 @@ impl Activity for ChallengeState {
         }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks {
-            on_present,
-            judge: check_challenge,
-            files: |_, lang| vec![coursework::challenges_file(lang)],
-            translate: translate_challenge,
-            ..what_if::DIVERTING
+    fn files(&self, lang: Lang) -> Vec<String> {
+        vec![coursework::challenges_file(lang)]
+    }
+
+    /// Loads a built-in challenge's text in the page's language, and looks up the next challenge.
+    fn translate(&mut self, cx: &mut Context) {
+        let mut all = cx.challenges().into_iter().flat_map(|group| group.challenges);
+        if let Some(words) = all.find(|found| found.name == self.words.name) {
+            self.words = Rc::new(words);
+            self.next =
+                if self.homework.is_none() { all.next().map(|next| (next.name, next.title)) } else { None };
+        }
+    }
+
+    /// In a plan, the next key steps through the solution of an unsolved challenge before it moves on.
+    fn on_present(&mut self, cx: &mut Context, msg: PresentMsg) {
+        let turns = |key| cx.turns_cue(key) && !cx.shows_slide();
+        match &msg {
+            PresentMsg::Back(key) if turns(key) && (self.shown || self.actions > 0) => {
+                self.restart(cx, false);
+                cx.emit(Effect::Save);
+            }
+            PresentMsg::Advance(key) if turns(key) && cx.playback.end().is_some() => {
+                cx.request_effects(|model| model.update_time(TimeMsg::Forward));
+            }
+            PresentMsg::Advance(key) if turns(key) && self.solved.is_none() && !self.shown => {
+                self.show_solution(cx);
+                cx.request(Model::next_beat);
+                cx.emit(Effect::Save);
+            }
+            _ => cx.request_effects(|model| model.on_present(msg)),
         }
     }
 
@@ -224,46 +301,35 @@ impl Activity for ChallengeState {
 
 impl ActivityMsg for ChallengeMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
-        match self {
-            ChallengeMsg::Open(name) => return model.try_open(|model| open_challenge(model, &name)),
-            ChallengeMsg::Play(text) => match Challenge::read(&text) {
+        match (self, &mut model.activity) {
+            (ChallengeMsg::Open(name), _) => return model.try_open(|model| open_challenge(model, &name)),
+            (ChallengeMsg::Play(text), _) => match Challenge::read(&text) {
                 Ok(definition) => {
                     let words = own_words(&definition);
-                    start_attempt(model, definition, words);
+                    start_attempt(model, definition, words, |_, _| {});
                 }
                 Err(error) => return model.refuse(error.to_string()),
             },
-            ChallengeMsg::Again => restart(model),
-            ChallengeMsg::Hint => {
-                if let Some(attempt) = model.activity.get_mut::<ChallengeState>() {
-                    attempt.hints += 1;
-                }
+            (ChallengeMsg::Make(draft, tries), _) => return authoring::make_challenge(model, draft, tries),
+            (ChallengeMsg::Skip, _) => model.skip(),
+            (ChallengeMsg::Leave, _) => model.leave_guided(),
+            (ChallengeMsg::Again, OpenActivity::Challenge(attempt)) => {
+                attempt.restart(&mut model.context, false)
             }
-            ChallengeMsg::Make(draft, tries) => return authoring::make_challenge(model, draft, tries),
-            ChallengeMsg::Solve => show_solution(model),
-            ChallengeMsg::Skip => model.skip(),
-            ChallengeMsg::Leave => model.leave_guided(),
+            (ChallengeMsg::Hint, OpenActivity::Challenge(attempt)) => attempt.hints += 1,
+            (ChallengeMsg::Solve, OpenActivity::Challenge(attempt)) => {
+                attempt.show_solution(&mut model.context)
+            }
+            (ChallengeMsg::Again | ChallengeMsg::Hint | ChallengeMsg::Solve, _) => {}
         }
+        model.run_requests();
         vec![Effect::Save]
-    }
-}
-
-/// Starts again, with the hints and the answers so far.
-fn restart(model: &mut Model) {
-    let Some(old) = model.activity.get::<ChallengeState>().cloned() else { return };
-    model.forget_attempt();
-    start_attempt(model, (*old.definition).clone(), (*old.words).clone());
-    if let Some(attempt) = model.activity.get_mut::<ChallengeState>() {
-        attempt.hints = old.hints;
-        attempt.next = old.next;
-        attempt.homework = old.homework.map(|homework| TaskState { link: None, ..homework });
     }
 }
 
 fn open_challenge(model: &mut Model, name: &str) -> Result<(), OpenError> {
     let (definition, words) = challenge_named(model, name, ChallengeMsg::Open(name.to_owned()))?;
-    start_attempt(model, definition, words);
-    translate_challenge(model);
+    start_attempt(model, definition, words, ChallengeState::translate);
     Ok(())
 }
 
@@ -290,7 +356,13 @@ fn challenge_named(
     Ok((definition, ChallengeText { name: name.to_owned(), ..ChallengeText::default() }))
 }
 
-fn start_attempt(model: &mut Model, definition: Challenge, words: ChallengeText) {
+/// Enters a challenge at its start. `complete` adds to the new attempt once that has been judged.
+fn start_attempt(
+    model: &mut Model,
+    definition: Challenge,
+    words: ChallengeText,
+    complete: impl FnOnce(&mut ChallengeState, &mut Context),
+) {
     let is_custom = words.name.is_empty();
     let start = if is_custom { definition.history_with(definition.timing()) } else { definition.history() };
     let history = match start {
@@ -306,97 +378,23 @@ fn start_attempt(model: &mut Model, definition: Challenge, words: ChallengeText)
     model.follow();
     model.judge();
     model.playback.play();
-}
-
-fn show_solution(model: &mut Model) {
-    let Some(solution) = model
-        .activity
-        .get::<ChallengeState>()
-        .and_then(|attempt| attempt.definition.solutions.first().cloned())
-    else {
-        return;
-    };
-    ChallengeMsg::Again.apply(model);
-    if let Some(attempt) = model.activity.get_mut::<ChallengeState>() {
-        attempt.shown = true;
-    }
-    model.watch(&solution, |model| model.session.event());
-}
-
-/// Re-evaluates the challenge's goals. Returns what to store if they have just been reached.
-fn check_challenge(model: &mut Model) -> Option<Effect> {
-    let watching = model.playback.end().is_some();
-    let now = model.session.now();
-    let stops_at_result = experiment::stops_at_result(model);
-    if let Some(attempt) = model.activity.get_mut::<ChallengeState>()
-        && attempt.settle_until.is_some_and(|until| now >= until)
-    {
-        attempt.settle_until = None;
-        model.playback.pause();
-    }
-    let open = |attempt: &&mut ChallengeState| attempt.solved.is_none() && !watching && !attempt.waits();
-    let attempt = model.activity.get_mut::<ChallengeState>().filter(open)?;
-    let history = model.stage.session.history();
-    attempt.actions = attempt.begins.actions(history);
-    attempt.is_before_start = !attempt.begins.is_kept(history);
-    let mut lines = attempt.begins.own(history).iter().map(|done| model.stage.session.line(&done.action));
-    attempt.forbidden = lines.find(|line| attempt.definition.forbids(line));
-    attempt.reached = attempt.definition.reached(history);
-    if attempt.is_before_start
-        || attempt.forbidden.is_some()
-        || !attempt.reached.iter().all(|reached| *reached)
-    {
-        return None;
-    }
-    if let Some(homework) = &mut attempt.homework {
-        homework.solve(&attempt.begins, history);
-    }
-    attempt.solved = Some(attempt.actions);
-    attempt.settle_until = (model.stage.playback.is_playing() && !stops_at_result).then_some(now + SETTLING);
-    let record = attempt.record();
-    if !attempt.shown {
-        let script = Some(Answer::script_of(&attempt.begins, history).join("\n"));
-        model.report_work(Work { script, solved: Some(true), ..Work::default() });
-    }
-    Some(record.map_or(Effect::Save, Effect::Progress))
-}
-
-/// Loads a built-in challenge's text in the page's language, and looks up the next challenge.
-fn translate_challenge(model: &mut Model) {
-    let groups = model.challenges();
-    let mut all = groups.into_iter().flat_map(|group| group.challenges);
-    if let Some(attempt) = model.activity.get_mut::<ChallengeState>()
-        && let Some(words) = all.find(|found| found.name == attempt.words.name)
-    {
-        attempt.words = Rc::new(words);
-        attempt.next =
-            if attempt.homework.is_none() { all.next().map(|next| (next.name, next.title)) } else { None };
+    if let OpenActivity::Challenge(attempt) = &mut model.activity {
+        complete(attempt, &mut model.context);
     }
 }
 
-/// In a plan, the next key steps through the solution of an unsolved challenge before it moves on.
-fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
-    let back = matches!(msg, PresentMsg::Back(_));
-    let turns = matches!(&msg, PresentMsg::Advance(key) | PresentMsg::Back(key) if model.turns_cue(key));
-    if !turns || model.shows_slide() {
-        return model.on_present(msg);
-    }
-    match model.activity.get::<ChallengeState>() {
-        Some(attempt) if back && (attempt.shown || attempt.actions > 0) => ChallengeMsg::Again.apply(model),
-        Some(_) if !back && model.playback.end().is_some() => model.update_time(TimeMsg::Forward),
-        Some(attempt) if !back && attempt.solved.is_none() && !attempt.shown => {
-            let effects = ChallengeMsg::Solve.apply(model);
-            model.next_beat();
-            effects
-        }
-        _ => model.on_present(msg),
-    }
+/// Has the open challenge, if there is one, judge the run. Returns what to store if it has just been solved.
+pub(crate) fn judge(model: &mut Model) -> Option<Effect> {
+    let stops_at_result = model.activity.challenge().is_some() && experiment::stops_at_result(model);
+    let OpenActivity::Challenge(attempt) = &mut model.activity else { return None };
+    let effect = attempt.check(&mut model.context, stops_at_result);
+    model.run_requests();
+    effect
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activities::States;
     use crate::activities::lesson::LessonMsg;
     use crate::model::{ActMsg, TimeMsg};
     use kraftscope_core::history::ScriptTiming;

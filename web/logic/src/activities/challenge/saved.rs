@@ -1,7 +1,8 @@
 //! A challenge as it is stored, in addition to its run.
 
 use super::task::{SavedTask, hidden, task_words};
-use super::{ChallengeState, challenge_named, own_words, translate_challenge};
+use super::{ChallengeState, challenge_named, own_words};
+use crate::model::activity::Activity;
 use crate::model::opening::OpenError;
 use crate::model::saved::SavedStage;
 use crate::model::{Model, Msg};
@@ -77,9 +78,10 @@ pub(crate) fn restore(
     let fresh = ChallengeState::new(definition, words, Beginning::of(&start));
     let reached = vec![solved.is_some(); goals.len()];
     let actions = solved.unwrap_or_default();
-    model.enter(ChallengeState { homework, hints, shown, solved, reached, actions, ..fresh }, session);
+    let mut attempt = ChallengeState { homework, hints, shown, solved, reached, actions, ..fresh };
+    attempt.translate(model);
+    model.enter(attempt, session);
     model.show_fitting_scene(&goals);
-    translate_challenge(model);
     model.await_stage(stage);
     Ok(())
 }

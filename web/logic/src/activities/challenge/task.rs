@@ -4,15 +4,16 @@
 //! was solved, or the current run if it is not solved yet.
 
 use super::authoring::Draft;
-use super::{ChallengeMsg, ChallengeState, own_words, start_attempt, translate_challenge};
+use super::{ChallengeState, own_words, start_attempt};
 use crate::activities::exercise;
 use crate::activities::open::Open;
 use crate::address::{Page, Place};
 use crate::i18n::tr;
+use crate::model::activity::{Activity, OpenActivity};
 use crate::model::coursework::homework::{Homework, Start};
 use crate::model::coursework::record::record_of;
 use crate::model::opening::OpenError;
-use crate::model::{ActivityMsg, Effect, Handover, Model, Msg, Notice, coursework};
+use crate::model::{ActivityMsg, Context, Effect, Handover, Model, Msg, Notice, coursework};
 use kraftscope_grading::{Answer, Enter, Question, Reply, Task};
 use kraftscope_tutorials::{Beginning, Challenge, ChallengeText, Item};
 use serde::{Deserialize, Serialize};
@@ -97,6 +98,18 @@ impl TaskState {
     fn file(&self) -> Option<Effect> {
         Some(Effect::Download(file_of(&self.who), self.link.clone()? + "\n"))
     }
+
+    fn hand_in(&mut self, cx: &mut Context, begins: &Beginning, who: String) {
+        if self.task.enter != Enter::Nothing && who.trim().is_empty() {
+            cx.notify(Notice::bad(NAME_REQUIRED, Vec::new()));
+            return cx.emit(Effect::Focus("task-who"));
+        }
+        let now = || Answer::of(&self.task, "", Vec::new(), begins, cx.session.history());
+        let answer = self.solved.clone().unwrap_or_else(now);
+        let answer = Answer { who: who.clone(), replies: self.replies.clone(), ..answer };
+        self.who = who;
+        cx.emit(Effect::HandIn(Place::Answer(answer.text())));
+    }
 }
 
 /// A stored [`TaskState`].
@@ -157,40 +170,23 @@ impl ActivityMsg for TaskMsg {
                 model.coursework.homework = None;
                 model.leave_guided();
             }
-            TaskMsg::Reply(reply) => {
-                if let Some(homework) = task_state(model)
-                    && let Some(place) = homework.replies.get_mut(homework.step)
-                    && !matches!(place, Reply::Chose(_))
-                {
-                    *place = reply;
-                }
-            }
-            TaskMsg::Next => {
-                let Some(homework) = task_state(model) else { return Vec::new() };
-                homework.step += 1;
-                if homework.question().is_none() {
-                    return ChallengeMsg::Again.apply(model);
-                }
-            }
-            TaskMsg::Enter(who) => {
-                model.take_notice_if(|notice| notice.key == NAME_REQUIRED);
-                if let Some(homework) = task_state(model) {
-                    homework.who = who;
-                }
-            }
-            TaskMsg::HandIn(who) => return hand_in(model, &who),
-            TaskMsg::Handed(link) => {
-                if let Some(homework) = task_state(model) {
-                    homework.link = Some(link);
-                }
-            }
-            TaskMsg::Save => return task_state(model).and_then(|state| state.file()).into_iter().collect(),
             TaskMsg::Restart => {
                 model.forget_attempt();
                 let task = task_state(model).map(|homework| homework.task.text());
                 if let Some(Err(error)) = task.map(|text| open_task(model, text)) {
                     return model.on_open_error(error);
                 }
+            }
+            TaskMsg::Reply(_)
+            | TaskMsg::Next
+            | TaskMsg::Enter(_)
+            | TaskMsg::HandIn(_)
+            | TaskMsg::Handed(_)
+            | TaskMsg::Save => {
+                if let OpenActivity::Challenge(attempt) = &mut model.activity {
+                    attempt.update_task(&mut model.context, self);
+                }
+                return model.run_requests();
             }
             TaskMsg::Set => return set_task(model),
             TaskMsg::SetMade(draft) => match super::authoring::definition(&model.session, draft) {
@@ -210,9 +206,40 @@ impl ActivityMsg for TaskMsg {
     }
 }
 
+impl ChallengeState {
+    /// Applies a message that concerns the student's work on the open task.
+    fn update_task(&mut self, cx: &mut Context, msg: TaskMsg) {
+        let Some(homework) = &mut self.homework else { return };
+        match msg {
+            TaskMsg::Reply(reply) => {
+                if let Some(place) = homework.replies.get_mut(homework.step)
+                    && !matches!(place, Reply::Chose(_))
+                {
+                    *place = reply;
+                }
+            }
+            TaskMsg::Next => {
+                homework.step += 1;
+                if homework.question().is_none() {
+                    self.restart(cx, false);
+                }
+            }
+            TaskMsg::Enter(who) => {
+                cx.take_notice_if(|notice| notice.key == NAME_REQUIRED);
+                homework.who = who;
+            }
+            TaskMsg::HandIn(who) => return homework.hand_in(cx, &self.begins, who),
+            TaskMsg::Handed(link) => homework.link = Some(link),
+            TaskMsg::Save => return homework.file().into_iter().for_each(|file| cx.emit(file)),
+            _ => return,
+        }
+        cx.emit(Effect::Save);
+    }
+}
+
 /// Opens the form with the open lesson, challenge or homework.
 fn set_task(model: &mut Model) -> Vec<Effect> {
-    let attempt = if model.page.is_none() { model.activity.get::<ChallengeState>() } else { None };
+    let attempt = if model.page.is_none() { model.activity.challenge() } else { None };
     let start = match (attempt, model.place()) {
         (_, Some(Place::Task(text))) => Some(Start::Task(text)),
         (Some(attempt), _) if attempt.words.name.is_empty() => {
@@ -230,8 +257,10 @@ fn assign(model: &mut Model, start: Option<Start>) -> Vec<Effect> {
     effects
 }
 
+/// The open task, for the screen that keeps the student's work on it.
 pub fn task_state(model: &mut Model) -> Option<&mut TaskState> {
-    model.activity.get_mut::<ChallengeState>()?.homework.as_mut()
+    let OpenActivity::Challenge(attempt) = &mut model.activity else { return None };
+    attempt.homework.as_mut()
 }
 
 fn open_task(model: &mut Model, text: String) -> Result<(), OpenError> {
@@ -248,16 +277,16 @@ fn open_task(model: &mut Model, text: String) -> Result<(), OpenError> {
         return Ok(());
     }
     let words = task_words(model, &task, TaskMsg::Open(text))?;
-    start_attempt(model, hidden(&task.definition), words);
-    let Some(attempt) = model.activity.get_mut::<ChallengeState>() else { return Ok(()) };
-    let homework = TaskState::of(task);
-    if homework.question().is_none() {
-        model.stage.playback.play()
-    } else {
-        model.stage.playback.pause()
-    }
-    attempt.homework = Some(homework);
-    translate_challenge(model);
+    start_attempt(model, hidden(&task.definition), words, |attempt, cx| {
+        let homework = TaskState::of(task);
+        if homework.question().is_none() {
+            cx.playback.play()
+        } else {
+            cx.playback.pause()
+        }
+        attempt.homework = Some(homework);
+        attempt.translate(cx);
+    });
     Ok(())
 }
 
@@ -275,22 +304,6 @@ pub(super) fn task_words(
         model.challenges().iter().flat_map(|group| &group.challenges).any(|own| own.name == task.challenge);
     let name = if is_known { task.challenge.clone() } else { String::new() };
     Ok(ChallengeText { name, ..own_words(&task.definition) })
-}
-
-fn hand_in(model: &mut Model, who: &str) -> Vec<Effect> {
-    let Some(attempt) = model.activity.get::<ChallengeState>() else { return Vec::new() };
-    let Some(homework) = &attempt.homework else { return Vec::new() };
-    if homework.task.enter != Enter::Nothing && who.trim().is_empty() {
-        model.notify(Notice::bad(NAME_REQUIRED, Vec::new()));
-        return vec![Effect::Focus("task-who")];
-    }
-    let now = || Answer::of(&homework.task, "", Vec::new(), &attempt.begins, model.session.history());
-    let answer = homework.solved.clone().unwrap_or_else(now);
-    let answer = Answer { who: who.to_owned(), replies: homework.replies.clone(), ..answer };
-    if let Some(homework) = task_state(model) {
-        who.clone_into(&mut homework.who);
-    }
-    vec![Effect::HandIn(Place::Answer(answer.text()))]
 }
 
 /// Opens an item: `KIND NAME`. A lesson is followed by the 0-based card to open and the options chosen so far, which
@@ -315,7 +328,7 @@ fn open_item(model: &mut Model, item: &str) -> Vec<Effect> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activities::States;
+    use crate::activities::challenge::ChallengeMsg;
     use crate::model::{ActMsg, TimeMsg};
     use kraftscope_grading::{Grader, Submission, Verdict};
 

@@ -1,12 +1,13 @@
 //! Shows a claim's run. It opens paused at the key moment, with the later events already recorded.
 
 use crate::address::Place;
-use crate::model::activity::{Activity, Hooks, Profile};
+use crate::i18n::Lang;
+use crate::model::activity::{Activity, Profile};
 use crate::model::coursework::claims_file;
 use crate::model::navigation::Section;
 use crate::model::opening::OpenError;
 use crate::model::saved::{SavedActivity, SavedStage};
-use crate::model::{ActivityMsg, Effect, Model, Msg};
+use crate::model::{ActivityMsg, Context, Effect, Model, Msg};
 use crate::run::session::Session;
 use kraftscope_tutorials::{Claim, Example, open_run, read_claims};
 use std::rc::Rc;
@@ -62,8 +63,16 @@ impl Activity for ClaimState {
         Profile { sidebar: Some("toolbar.claim"), ..Profile::guided(Section::Learn) }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks { files: |_, lang| vec![claims_file(lang)], translate, ..Hooks::USUAL }
+    fn files(&self, lang: Lang) -> Vec<String> {
+        vec![claims_file(lang)]
+    }
+
+    fn translate(&mut self, cx: &mut Context) {
+        if let Some((shown, all)) = self.shown().zip(cx.assets.text(&claims_file(cx.lang)))
+            && let Some(translated) = ClaimState::find(&shown.name, &all)
+        {
+            *self = translated;
+        }
     }
 
     fn place(&self, _: &Model) -> Option<Place> {
@@ -121,20 +130,9 @@ pub(crate) fn restore(
     Ok(())
 }
 
-/// Reloads the claim after a change of language.
-fn translate(model: &mut Model) {
-    if let Some(open) = model.activity.get_mut::<ClaimState>()
-        && let Some((shown, all)) = open.shown().zip(model.assets.text(&claims_file(model.lang)))
-        && let Some(translated) = ClaimState::find(&shown.name, &all)
-    {
-        *open = translated;
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activities::States;
     use crate::activities::lesson::LessonMsg;
     use crate::i18n::Lang;
     use crate::model::PageMsg;

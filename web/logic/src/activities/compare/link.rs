@@ -2,8 +2,9 @@
 //! comments that give the variants and the cursor. Outside the page it is an ordinary script.
 
 use super::setup::{Setup, default_modes};
-use super::{Compare, Cursor, Screen, playback};
-use crate::model::Model;
+use super::{Compare, Cursor, Screen};
+use crate::model::activity::OpenActivity;
+use crate::model::{Context, Model};
 use crate::run::variant::script;
 use kraftscope_core::compare::{Dimension, Variant};
 use kraftscope_core::history::seal;
@@ -22,19 +23,20 @@ const SHOW: &str = "# show ";
 /// The name of the built-in script, which gives the title.
 const SCENARIO: &str = "# scenario ";
 
-/// Serialises a comparison with its cursor.
-pub(super) fn text(model: &Model) -> String {
-    let Some(compare) = model.activity.get::<Compare>() else { return model.run_text() };
-    let cursor = compare.staging.as_ref().map_or_else(|| playback::cursor(model), |staging| staging.cursor);
-    print(&compare.setup, cursor)
+impl Compare {
+    /// Serialises a comparison with its cursor.
+    pub(super) fn link_text(&self, cx: &Context) -> String {
+        let cursor = self.staging.as_ref().map_or_else(|| self.cursor(cx), |staging| staging.cursor);
+        print(&self.setup, cursor)
+    }
 }
 
 /// The topmost comparison, even if another activity has suspended it. A suspended one starts from its beginning.
 pub fn latest_text(model: &Model) -> Option<String> {
-    if model.is_comparing() {
-        return Some(text(model));
+    if let Some(compare) = model.activity.comparison() {
+        return Some(compare.link_text(model));
     }
-    let compare = model.stack().find_map(|activity| activity.get::<Compare>())?;
+    let compare = model.stack().find_map(OpenActivity::comparison)?;
     Some(print(&compare.setup, Cursor::default()))
 }
 

@@ -22,9 +22,10 @@ pub use link::{latest_text, text_of_step};
 
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, tr};
-use crate::model::activity::{Activity, Hooks, Intent, Permissions, Profile, Rank};
+use crate::model::activity::{Activity, Handled, Intent, OpenActivity, Permissions, Profile, Rank};
 use crate::model::saved::SavedActivity;
-use crate::model::{ActivityMsg, Effect, Model, Notice, PageMsg};
+use crate::model::{ActMsg, ActivityMsg, Context, Effect, Model, Msg, Notice, PageMsg, PresentMsg, TimeMsg};
+use crate::run::playback::Report as PlaybackReport;
 use crate::run::report::{Form, Report, ReportedRun};
 use crate::run::session::Session;
 use crate::run::variant::bars::{GrowingChart, bar};
@@ -32,9 +33,11 @@ use crate::run::variant::title;
 use findings::Findings;
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::compare::{Dimension, SkippedLine, Step, Variant};
+use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::stand_ins;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::chart::Chart;
 use serde::{Deserialize, Serialize};
 use setup::{Setup, default_modes};
@@ -203,7 +206,7 @@ impl Compare {
 
 /// The picture to export, if a comparison is open: its result with a title, and its caption.
 pub fn slide(model: &Model) -> Option<(Chart, Caption)> {
-    let compare = model.activity.get::<Compare>().filter(|it| !it.runs.is_empty())?;
+    let compare = model.activity.comparison().filter(|it| !it.runs.is_empty())?;
     let (Form { chart, .. }, caption) = compare.slide(model);
     let title = match compare.screen {
         Screen::Scale => tr(model.lang, "compare.scale"),
@@ -214,10 +217,10 @@ pub fn slide(model: &Model) -> Option<(Chart, Caption)> {
 
 /// The caption on the screen, if a comparison has one.
 pub fn caption(model: &Model) -> Option<Caption> {
-    let compare = model.activity.get::<Compare>()?;
+    let compare = model.activity.comparison()?;
     let Some(run) = compare.run() else { return Some(Caption::default()) };
     match compare.screen {
-        Screen::Story if playback::is_at_opening(model) => Some(captions::opening(model, compare, run)),
+        Screen::Story if compare.is_at_opening(model) => Some(captions::opening(model, compare, run)),
         Screen::Story => model.caption(),
         Screen::Result | Screen::Scale => Some(compare.slide(model).1),
     }
@@ -226,7 +229,7 @@ pub fn caption(model: &Model) -> Option<Caption> {
 /// Opens a stored comparison.
 pub(crate) fn restore(model: &mut Model, saved: SavedComparison) {
     load(model, &saved.text, link::cursor(&saved.text));
-    if let Some(compare) = model.activity.get_mut::<Compare>() {
+    if let OpenActivity::Comparison(compare) = &mut model.activity {
         compare.is_revealed |= saved.is_revealed;
         compare.axis = saved.axis;
     }
@@ -254,27 +257,53 @@ impl Activity for Compare {
         Profile { rank: Rank::Comparison, has_fixed_mode: true, ..Profile::default() }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks {
-            intercept: controls::intercept,
-            on_time: controls::on_time,
-            on_present: controls::on_present,
-            on_act: controls::on_act,
-            act: controls::act_everywhere,
-            on_report: playback::on_report,
-            stage: staging::stage,
-            text: link::text,
-            report: |model| Some(result::report(model, model.activity.get::<Compare>()?)),
-            reported_run: |model, index| {
-                Some(result::history(model, model.activity.get::<Compare>()?.runs.get(index)?))
-            },
-            ..Hooks::USUAL
+    fn intercept(&mut self, cx: &mut Context, msg: &Msg) -> Handled {
+        controls::intercept(cx, msg)
+    }
+
+    fn on_time(&mut self, cx: &mut Context, msg: TimeMsg) {
+        self.control_playback(cx, msg);
+    }
+
+    fn on_present(&mut self, cx: &mut Context, msg: PresentMsg) {
+        self.follow_remote(cx, msg);
+    }
+
+    fn on_act(&mut self, cx: &mut Context, msg: ActMsg) {
+        self.edit_script(cx, msg);
+    }
+
+    fn act(&mut self, cx: &mut Context, actions: Vec<Action>) {
+        self.act_everywhere(cx, &actions);
+    }
+
+    fn on_report(&mut self, cx: &mut Context, report: PlaybackReport) {
+        match report {
+            PlaybackReport::Jumped => self.load_playlist(cx),
+            PlaybackReport::PlaylistEnded => self.show_next_variant(cx),
+            _ => {}
         }
+    }
+
+    fn prepare(&mut self, cx: &mut Context, events: u64) -> Option<u32> {
+        self.run_variants(cx, events)
+    }
+
+    fn text(&self, model: &Model) -> String {
+        self.link_text(model)
+    }
+
+    fn report(&self, model: &Model) -> Option<Rc<Report>> {
+        Some(result::report(model, self))
+    }
+
+    fn reported_run(&self, model: &Model, index: usize) -> Option<History> {
+        Some(result::history(model, self.runs.get(index)?))
     }
 
     fn save(&self, model: &Model) -> SavedActivity {
         let saved =
-            SavedComparison { text: link::text(model), is_revealed: self.is_revealed, axis: self.axis };
+            SavedComparison { text: self.link_text(model), is_revealed: self.is_revealed, axis: self.axis };
         SavedActivity::of(KIND, &saved)
     }
 
@@ -293,24 +322,28 @@ impl Activity for Compare {
 
 impl ActivityMsg for CompareMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
-        match self {
-            CompareMsg::Toggle if !model.is_comparing() => begin(model),
-            CompareMsg::Toggle | CompareMsg::Close => return close_compare(model),
-            CompareMsg::Load(text) => load(model, &text, link::cursor(&text)),
-            CompareMsg::Do(line) => controls::do_everywhere(model, &line),
-            CompareMsg::Show(variant, phase) => playback::show_phase(model, variant, phase),
-            CompareMsg::Scale => {
-                if let Some(compare) = model.activity.get_mut::<Compare>() {
-                    compare.screen =
-                        if compare.screen == Screen::Scale { Screen::Result } else { Screen::Scale };
-                }
+        match (self, &mut model.activity) {
+            (CompareMsg::Toggle, OpenActivity::Comparison(_)) | (CompareMsg::Close, _) => {
+                return close_compare(model);
             }
-            CompareMsg::Script(_) => {
-                change(model, self);
+            (CompareMsg::Toggle, _) => begin(model),
+            (CompareMsg::Load(text), _) => load(model, &text, link::cursor(&text)),
+            (CompareMsg::Do(line), OpenActivity::Comparison(compare)) => {
+                compare.do_everywhere(&mut model.context, &line)
+            }
+            (CompareMsg::Show(variant, phase), OpenActivity::Comparison(compare)) => {
+                compare.show_phase(&mut model.context, variant, phase)
+            }
+            (CompareMsg::Scale, OpenActivity::Comparison(compare)) => {
+                compare.screen = if compare.screen == Screen::Scale { Screen::Result } else { Screen::Scale };
+            }
+            (msg @ CompareMsg::Script(_), _) => {
+                change(model, msg);
                 return vec![Effect::Save, Effect::Focus(STAGE_ID)];
             }
-            msg => change(model, msg),
+            (msg, _) => change(model, msg),
         }
+        model.run_requests();
         vec![Effect::Save]
     }
 
@@ -354,7 +387,7 @@ fn load(model: &mut Model, text: &str, cursor: Cursor) {
     match link::setup(text) {
         Ok(setup) => {
             open(model, setup, cursor);
-            if let Some(compare) = model.activity.get_mut::<Compare>() {
+            if let OpenActivity::Comparison(compare) = &mut model.activity {
                 for (variant, why) in &mut compare.failures {
                     if let Some((number, line)) = link::obstructing_line(text, variant) {
                         *why = format!("line {number}, '{line}': {why}");
@@ -369,7 +402,7 @@ fn load(model: &mut Model, text: &str, cursor: Cursor) {
 
 /// Runs the comparison again with another setup. The result stays on the screen, unless the user picks a script.
 fn change(model: &mut Model, msg: CompareMsg) {
-    let Some(compare) = model.activity.get::<Compare>() else { return };
+    let Some(compare) = model.activity.comparison() else { return };
     let mut setup = compare.setup.clone();
     let mut axis = Span::ZERO;
     let mut cursor = if compare.screen == Screen::Story { Cursor::default() } else { Cursor::RESULT };
@@ -399,7 +432,7 @@ fn change(model: &mut Model, msg: CompareMsg) {
         },
     }
     open(model, setup, cursor);
-    if let Some(compare) = model.activity.get_mut::<Compare>() {
+    if let OpenActivity::Comparison(compare) = &mut model.activity {
         compare.axis = axis;
     }
 }

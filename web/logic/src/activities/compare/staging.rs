@@ -2,9 +2,9 @@
 
 use super::findings::Findings;
 use super::setup::Setup;
-use super::{Compare, Cursor, VariantRun, playback};
+use super::{Compare, Cursor, VariantRun};
 use crate::model::job::Job;
-use crate::model::{Model, Notice};
+use crate::model::{Context, Model, Notice};
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::{MAX_RUN_EVENTS, Runner, Script, Variant};
@@ -59,37 +59,38 @@ pub(super) fn open(model: &mut Model, setup: Setup, cursor: Cursor) {
     model.begin_job(Job::Stage(0));
 }
 
-/// Continues for about `events` events. Returns the progress in percent, unless all variants have run.
-pub(super) fn stage(model: &mut Model, events: u64) -> Option<u32> {
-    let compare = model.activity.get_mut::<Compare>()?;
-    let staging = compare.staging.as_mut()?;
-    if !staging.pending.is_empty() {
-        compare.failures.extend(staging.advance(&mut compare.setup.script, events));
-        let done = staging.finished.len();
-        return Some((100 * done / (done + staging.pending.len()).max(1)) as u32);
+impl Compare {
+    /// Continues for about `events` events. Returns the progress in percent, unless all variants have run.
+    pub(super) fn run_variants(&mut self, cx: &mut Context, events: u64) -> Option<u32> {
+        let staging = self.staging.as_mut()?;
+        if !staging.pending.is_empty() {
+            self.failures.extend(staging.advance(&mut self.setup.script, events));
+            let done = staging.finished.len();
+            return Some((100 * done / (done + staging.pending.len()).max(1)) as u32);
+        }
+        let Staging { finished, cursor, .. } = self.staging.take()?;
+        if finished.is_empty() {
+            let (_, why) = self.failures.pop()?;
+            cx.request(|model| {
+                model.leave();
+                model.notify(Notice::refusal(why));
+            });
+            return None;
+        }
+        self.runs = finished;
+        if self.runs.iter().all(|run| run.findings.is_about_controller()) {
+            self.runs.iter_mut().for_each(|run| run.findings.focus_on_controller());
+        }
+        self.current = cursor.variant.min(self.runs.len() - 1);
+        let run = &mut self.runs[self.current];
+        cx.session = run.session.take()?;
+        // Every activity starts in the Cluster scene, so any other scene was chosen by a link meanwhile.
+        if cx.reel.subject == Subject::Cluster || !cx.stage.reel.subject.exists(&cx.stage.session.view()) {
+            cx.reel.subject = run.findings.subject;
+        }
+        self.go_to(cx, cursor);
+        None
     }
-    let Staging { finished, cursor, .. } = compare.staging.take()?;
-    if finished.is_empty() {
-        let (_, why) = compare.failures.pop()?;
-        model.leave();
-        model.notify(Notice::refusal(why));
-        return None;
-    }
-    compare.runs = finished;
-    if compare.runs.iter().all(|run| run.findings.is_about_controller()) {
-        compare.runs.iter_mut().for_each(|run| run.findings.focus_on_controller());
-    }
-    compare.current = cursor.variant.min(compare.runs.len() - 1);
-    let run = &mut compare.runs[compare.current];
-    model.stage.session = run.session.take()?;
-    // Every activity starts in the Cluster scene, so any other scene was chosen by a link meanwhile.
-    if model.stage.reel.subject == Subject::Cluster
-        || !model.stage.reel.subject.exists(&model.stage.session.view())
-    {
-        model.stage.reel.subject = run.findings.subject;
-    }
-    playback::go_to(model, cursor);
-    None
 }
 
 impl Staging {

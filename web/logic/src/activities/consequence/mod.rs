@@ -7,13 +7,13 @@
 use crate::address::Place;
 use crate::i18n::caption::Caption;
 use crate::i18n::{capital, overrides, tr};
-use crate::model::activity::{Act, Activity, Hooks, Permissions, Profile, Rank};
+use crate::model::activity::{Act, Activity, Handled, Permissions, Profile, Rank};
 use crate::model::beats::plain;
 use crate::model::excursion::{Ending, Excursion};
 use crate::model::job::Job;
 use crate::model::saved::SavedActivity;
 use crate::model::why::CARD;
-use crate::model::{Effect, Model, Msg, PresentMsg, RunMsg};
+use crate::model::{Context, Effect, Model, Msg, PresentMsg, RunMsg};
 use crate::run::session::Session;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::StepId;
@@ -46,14 +46,21 @@ impl Activity for ConsequenceState {
         Profile { rank: Rank::Excursion, has_header_clock: true, ..Profile::default() }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks {
-            intercept,
-            on_loaded: |model, is_loaded| {
-                if is_loaded { start_consequence(model) } else { drop(model.leave_excursion()) }
-            },
-            ..Hooks::USUAL
+    fn intercept(&mut self, cx: &mut Context, msg: &Msg) -> Handled {
+        match msg {
+            _ if cx.origin().is_none() => return Handled::No,
+            Msg::Run(RunMsg::Stop) => cx.request_effects(Model::leave_excursion),
+            Msg::Present(PresentMsg::Toggle) if cx.shows_slide() => {
+                cx.request_effects(Model::leave_excursion);
+                cx.request_effects(Model::end_lecture);
+            }
+            _ => return Handled::No,
         }
+        Handled::Yes
+    }
+
+    fn on_loaded(&mut self, cx: &mut Context, is_loaded: bool) {
+        if is_loaded { self.start(cx) } else { cx.request_effects(Model::leave_excursion) }
     }
 
     fn place(&self, _: &Model) -> Option<Place> {
@@ -92,39 +99,43 @@ pub(crate) fn restore(model: &mut Model, run: String) {
     open(model, run, harm);
 }
 
-/// Plays the run that has just loaded.
-fn start_consequence(model: &mut Model) {
-    model.session.arrive();
-    let Some((event, subject)) = played_decision(model) else {
-        model.leave_excursion();
-        model.not_loaded(tr(model.lang, "override.missing"));
-        return;
-    };
-    if model.session.history().rule_override().is_none() {
-        model.stage.session.seek_time(model.stage.session.now() + AFTERMATH);
+impl ConsequenceState {
+    /// Plays the run that has just loaded.
+    fn start(&self, cx: &mut Context) {
+        cx.session.arrive();
+        let Some((event, subject)) = self.played_decision(cx) else {
+            return cx.request(|model| {
+                model.leave_excursion();
+                let what = tr(model.lang, "override.missing");
+                model.not_loaded(what);
+            });
+        };
+        if cx.session.history().rule_override().is_none() {
+            cx.stage.session.seek_time(cx.stage.session.now() + AFTERMATH);
+        }
+        let end = cx.session.event();
+        let start = Position {
+            event: StepId(event.0 - 1),
+            time: cx.session.history().time_of(event).unwrap_or_default(),
+        };
+        cx.start_excursion(subject, start, end);
+        cx.playback.play();
+        cx.report_unplayed();
     }
-    let end = model.session.event();
-    let start = Position {
-        event: StepId(event.0 - 1),
-        time: model.session.history().time_of(event).unwrap_or_default(),
-    };
-    model.start_excursion(subject, start, end);
-    model.playback.play();
-    model.report_unplayed();
-}
 
-/// The event of the decision that the loaded run is about, and the scene that shows it.
-fn played_decision(model: &Model) -> Option<(StepId, Subject)> {
-    let history = model.session.history();
-    let (event, partition) = if model.activity.get::<ConsequenceState>()?.harm.is_some() {
-        history.rule_override().map(|(event, rule_override)| (event, rule_override.case.partition()))?
-    } else {
-        let event = history.event();
-        let decisions: Vec<_> = history.decisions(event..event.next()).collect();
-        let partition = decisions.iter().find_map(|decision| decision.partition);
-        (decisions.first()?.event, partition)
-    };
-    Some((event, partition.map_or(Subject::Quorum, Subject::Partition)))
+    /// The event of the decision that the loaded run is about, and the scene that shows it.
+    fn played_decision(&self, cx: &Context) -> Option<(StepId, Subject)> {
+        let history = cx.session.history();
+        let (event, partition) = if self.harm.is_some() {
+            history.rule_override().map(|(event, rule_override)| (event, rule_override.case.partition()))?
+        } else {
+            let event = history.event();
+            let decisions: Vec<_> = history.decisions(event..event.next()).collect();
+            let partition = decisions.iter().find_map(|decision| decision.partition);
+            (decisions.first()?.event, partition)
+        };
+        Some((event, partition.map_or(Subject::Quorum, Subject::Partition)))
+    }
 }
 
 /// Whether leaving returns to a Why card.
@@ -132,28 +143,15 @@ pub fn is_from_card(model: &Model) -> bool {
     model.origin().is_some_and(|origin| origin.focus == Some(CARD))
 }
 
-/// Handles the messages that mean something else during a consequence.
-fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
-    model.origin()?;
-    let returns = match msg {
-        Msg::Run(RunMsg::Stop) => true,
-        Msg::Present(PresentMsg::Toggle) if model.shows_slide() => {
-            return Some([model.leave_excursion(), model.end_lecture()].concat());
-        }
-        _ => false,
-    };
-    returns.then(|| model.leave_excursion())
-}
-
 /// Whether a consequence has been played, and its last beat has been read.
 pub fn shows_harm(model: &Model) -> bool {
-    let has_harm = model.activity.get::<ConsequenceState>().is_some_and(|state| state.harm.is_some());
+    let has_harm = model.activity.consequence().is_some_and(|state| state.harm.is_some());
     has_harm && model.shows_ending()
 }
 
 /// The text below a consequence: who is about to decide, then each beat's caption, and finally the harm.
 pub fn narration(model: &Model) -> Option<Caption> {
-    let Some(harm) = model.activity.get::<ConsequenceState>()?.harm else { return model.shown_caption() };
+    let Some(harm) = model.activity.consequence()?.harm else { return model.shown_caption() };
     if shows_harm(model) {
         return Some(model.words(|words| overrides::harm(words, harm)));
     }

@@ -7,13 +7,12 @@ mod timeline;
 
 pub use rehearsal::Rehearsal;
 
-use super::what_if;
 use crate::i18n::caption::{Caption, Phrase};
-use crate::model::activity::{Act, Activity, Hooks, Permissions, Profile};
+use crate::model::activity::{Act, Activity, OpenActivity, Permissions, Profile};
 use crate::model::beats::find_beat;
 use crate::model::navigation::Section;
 use crate::model::saved::SavedActivity;
-use crate::model::{Effect, Model, Notice, PresentMsg, TimeMsg};
+use crate::model::{Context, Model, Notice, PresentMsg, TimeMsg};
 use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::{NodeId, Offset};
@@ -39,6 +38,34 @@ impl DemonstrationState {
     pub fn frame(&self) -> &Frame {
         &self.demonstration.frames[self.index]
     }
+
+    fn at(demonstration: &Rc<Demonstration>, index: usize) -> DemonstrationState {
+        let frame = &demonstration.frames[index];
+        let hidden =
+            Sign::ALL.iter().copied().filter(|sign| frame.view.hidden.iter().any(|word| word == sign.word()));
+        DemonstrationState {
+            demonstration: Rc::clone(demonstration),
+            index,
+            hidden: Rc::new(hidden.collect()),
+        }
+    }
+
+    /// Starts the motion of another frame.
+    fn play(&mut self, cx: &mut Context, index: usize) {
+        let next = DemonstrationState::at(&self.demonstration, index);
+        if next.frame().run != self.frame().run {
+            return cx.request(|model| enter(model, next));
+        }
+        *self = next;
+        let demonstration = Rc::clone(&self.demonstration);
+        cx.request(move |model| stage(model, &demonstration.frames[index]));
+    }
+
+    /// Shows another frame at rest.
+    fn show(&mut self, cx: &mut Context, index: usize) {
+        self.play(cx, index);
+        cx.request(Model::finish_beat);
+    }
 }
 
 impl Activity for DemonstrationState {
@@ -54,8 +81,31 @@ impl Activity for DemonstrationState {
         Profile { is_narrated: true, hidden: Some(&self.hidden), ..Profile::guided(Section::Teach) }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks { on_present, on_time, ..what_if::DIVERTING }
+    fn on_present(&mut self, cx: &mut Context, msg: PresentMsg) {
+        match msg {
+            PresentMsg::Advance(pressed) | PresentMsg::Back(pressed) if !cx.shows_slide() => {
+                self.on_time(cx, pressed)
+            }
+            msg => cx.request_effects(|model| model.on_present(msg)),
+        }
+    }
+
+    fn on_time(&mut self, cx: &mut Context, msg: TimeMsg) {
+        let index = self.index;
+        let last = self.demonstration.frames.len() - 1;
+        let is_forward = matches!(msg, TimeMsg::Forward | TimeMsg::ForwardNotable | TimeMsg::Toggle);
+        match msg {
+            _ if is_forward && index == last => cx.request_effects(|model| model.turn_cue(false)),
+            _ if is_forward => self.play(cx, index + 1),
+            TimeMsg::Back | TimeMsg::BackNotable if index == 0 => {
+                cx.request_effects(|model| model.turn_cue(true))
+            }
+            TimeMsg::Back | TimeMsg::BackNotable => self.show(cx, index - 1),
+            TimeMsg::ToStart => self.show(cx, 0),
+            TimeMsg::ToEnd => self.show(cx, last),
+            TimeMsg::Play => {}
+            _ => cx.request_effects(|model| model.on_time(msg)),
+        }
     }
 
     fn save(&self, _: &Model) -> SavedActivity {
@@ -97,29 +147,31 @@ pub(crate) fn restore(model: &mut Model, (demonstration, index): (Rc<Demonstrati
 
 /// Starts the motion of a frame.
 pub fn play(model: &mut Model, demonstration: &Rc<Demonstration>, index: usize) {
-    let frame = &demonstration.frames[index];
-    let hidden =
-        Sign::ALL.iter().copied().filter(|sign| frame.view.hidden.iter().any(|word| word == sign.word()));
-    let state = DemonstrationState {
-        demonstration: Rc::clone(demonstration),
-        index,
-        hidden: Rc::new(hidden.collect()),
-    };
-    match model.activity.get_mut::<DemonstrationState>() {
-        Some(open) if Rc::ptr_eq(&open.demonstration, demonstration) && open.frame().run == frame.run => {
-            *open = state
+    match &mut model.activity {
+        OpenActivity::Demonstration(open) if Rc::ptr_eq(&open.demonstration, demonstration) => {
+            open.play(&mut model.context, index);
+            model.run_requests();
         }
-        _ => match Session::load(&demonstration.runs[frame.run]) {
-            Ok(session) => model.enter(state, session),
-            Err(what) => return model.notify(Notice::refusal(what)),
-        },
+        _ => enter(model, DemonstrationState::at(demonstration, index)),
     }
-    model.reset_view();
-    model.playback.pause();
-    stage(model, frame);
+}
+
+/// Loads the run of a frame, and starts the frame's motion.
+fn enter(model: &mut Model, state: DemonstrationState) {
+    let demonstration = Rc::clone(&state.demonstration);
+    let frame = &demonstration.frames[state.index];
+    match Session::load(&demonstration.runs[frame.run]) {
+        Ok(session) => {
+            model.enter(state, session);
+            stage(model, frame);
+        }
+        Err(what) => model.notify(Notice::refusal(what)),
+    }
 }
 
 fn stage(model: &mut Model, frame: &Frame) {
+    model.reset_view();
+    model.playback.pause();
     let at = frame.at.position();
     model.session.seek(at.event);
     let subject = Subject::parse(&frame.view.scene, &model.session.names()).unwrap_or(Subject::Cluster);
@@ -133,21 +185,21 @@ fn stage(model: &mut Model, frame: &Frame) {
     {
         let is_past = beat.to.event < at.event;
         model.player.jump(beat.from.time);
-        model.stage.reel.start_known(&mut model.stage.session, beat);
+        model.context.stage.reel.start_known(&mut model.context.stage.session, beat);
         model.playback.step();
         if !is_past {
             return;
         }
         model.finish_beat();
         model.session.seek(at.event);
-        model.stage.reel.extend(&model.stage.session);
+        model.context.stage.reel.extend(&model.context.stage.session);
     }
     model.player.jump(at.time);
 }
 
 /// The caption on the screen, unless it has to wait for the end of the motion.
 pub fn caption(model: &Model) -> Option<Caption> {
-    let state = model.activity.get::<DemonstrationState>()?;
+    let state = model.activity.demonstration()?;
     (!model.reel.is_caption_pending()).then(|| stored_caption(state.frame()))
 }
 
@@ -156,17 +208,17 @@ pub fn chart(model: &Model) -> Option<Chart> {
     if model.why.is_some() {
         return None;
     }
-    timeline::chart(model.activity.get::<DemonstrationState>()?.frame())
+    timeline::chart(model.activity.demonstration()?.frame())
 }
 
 /// Whether a demonstration has stopped between two beats.
 pub fn is_still(model: &Model) -> bool {
-    model.activity.get::<DemonstrationState>().is_some() && model.reel.shot().is_none()
+    model.activity.demonstration().is_some() && model.reel.shot().is_none()
 }
 
 /// The caption that the next press shows.
 pub fn coming_sentence(model: &Model) -> Option<String> {
-    let state = model.activity.get::<DemonstrationState>()?;
+    let state = model.activity.demonstration()?;
     Some(state.demonstration.frames.get(state.index + 1)?.sentence())
 }
 
@@ -177,32 +229,4 @@ fn stored_caption(frame: &Frame) -> Caption {
         node: node.as_deref().and_then(|name| NodeId::parse(name).ok()),
     });
     Caption { phrases: phrases.collect(), why: frame.reason.clone() }
-}
-
-fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
-    match msg {
-        PresentMsg::Advance(pressed) | PresentMsg::Back(pressed) if !model.shows_slide() => {
-            on_time(model, pressed)
-        }
-        msg => model.on_present(msg),
-    }
-}
-
-fn on_time(model: &mut Model, msg: TimeMsg) -> Vec<Effect> {
-    let Some(state) = model.activity.get::<DemonstrationState>() else { return Vec::new() };
-    let demonstration = Rc::clone(&state.demonstration);
-    let index = state.index;
-    let last = demonstration.frames.len() - 1;
-    let is_forward = matches!(msg, TimeMsg::Forward | TimeMsg::ForwardNotable | TimeMsg::Toggle);
-    match msg {
-        _ if is_forward && index == last => return model.turn_cue(false),
-        _ if is_forward => play(model, &demonstration, index + 1),
-        TimeMsg::Back | TimeMsg::BackNotable if index == 0 => return model.turn_cue(true),
-        TimeMsg::Back | TimeMsg::BackNotable => show(model, &demonstration, index - 1),
-        TimeMsg::ToStart => show(model, &demonstration, 0),
-        TimeMsg::ToEnd => show(model, &demonstration, last),
-        TimeMsg::Play => {}
-        _ => return model.on_time(msg),
-    }
-    Vec::new()
 }

@@ -4,7 +4,7 @@
 //! presentation, because what came before it was preparation.
 
 use super::timeline;
-use crate::activities::what_if::{WhatIfState, what_if_title};
+use crate::activities::what_if::what_if_title;
 use crate::address::{Address, Place};
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, t};
@@ -265,11 +265,7 @@ impl Rehearsal {
                 })
                 .collect(),
             reason: why,
-            what_if: model
-                .activity
-                .get::<WhatIfState>()
-                .map(|it| what_if_title(model, it))
-                .unwrap_or_default(),
+            what_if: model.activity.what_if().map(|it| what_if_title(model, it)).unwrap_or_default(),
             verdict: model.report().map(|report| report.verdict.clone()).unwrap_or_default(),
             marked: model.causes().into_iter().filter_map(mark).collect(),
             timeline: model.form().map(|form| timeline::of(form.chart)),
@@ -357,7 +353,7 @@ impl Entry {
 fn is_recordable(model: &Model) -> bool {
     let is_staged = model.page.is_none() && model.presentation.plan.is_none() && !model.welcome;
     let is_busy = model.job.is_some() || model.reel.is_searching() || model.reel.recall.is_some();
-    let is_free = model.is_private_run() || model.activity.get::<WhatIfState>().is_some();
+    let is_free = model.is_private_run() || model.activity.what_if().is_some();
     is_staged && is_free && !is_busy && !model.session.is_large()
 }
 

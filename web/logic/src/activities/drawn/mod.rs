@@ -7,14 +7,14 @@ mod moment;
 pub use moment::may_edit_moment;
 
 use crate::address::{Continuation, Page, Place};
-use crate::model::activity::{Act, Activity, Hooks, Permissions, Profile};
+use crate::model::activity::{Act, Activity, Handled, Permissions, Profile};
 use crate::model::excursion::{Ending, Excursion, Origin};
 use crate::model::job::Job;
 use crate::model::navigation::Section;
 use crate::model::opening::OpenError;
 use crate::model::saved::place_of;
 use crate::model::saved::{SavedActivity, SavedStage};
-use crate::model::{ActivityMsg, Effect, Handover, Model, Msg, PageMsg, RunMsg};
+use crate::model::{ActivityMsg, Context, Effect, Handover, Model, Msg, PageMsg, RunMsg};
 use crate::run::session::Session;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::{StepId, TopicPartition};
@@ -59,6 +59,21 @@ impl DrawnState {
     pub fn way_back(&self) -> Msg {
         PageMsg::Show(Page::Whiteboard(self.address.clone())).into()
     }
+
+    /// An answer plays from the drawn state, but skips the reassignments and restarts that arrange an election.
+    fn start_of_answer(&self, cx: &Context) -> Option<Position> {
+        let is_raft = cx.session.genesis().mode == Mode::KafkaRaft;
+        let last = cx.session.interventions().last()?;
+        match self.continuation {
+            Continuation::Start | Continuation::Why => None,
+            Continuation::Candidate(_) | Continuation::Loss if !is_raft => {
+                Some(Position { event: last.event, time: last.time })
+            }
+            // The last action is the winner's timeout.
+            Continuation::Loss => Some(Position { event: StepId(last.event.0 - 1), time: last.time }),
+            Continuation::Candidate(_) | Continuation::Crash | Continuation::Next => cx.session.drawn_start(),
+        }
+    }
 }
 
 impl ActivityMsg for DrawnMsg {
@@ -99,8 +114,39 @@ impl Activity for DrawnState {
         Profile { has_fixed_mode: true, ..Profile::guided(Section::Sandbox) }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks { intercept, on_loaded, ..Hooks::USUAL }
+    fn intercept(&mut self, cx: &mut Context, msg: &Msg) -> Handled {
+        let is_loading = matches!(cx.job, Some(Job::Read(..)));
+        let returns = match msg {
+            // A replay has nothing to keep beneath a page.
+            Msg::Page(PageMsg::Show(_)) if self.continuation.is_answer() || is_loading => {
+                cx.job = None;
+                cx.request(Model::leave_guided);
+                false
+            }
+            Msg::Page(PageMsg::Return) => !cx.presentation.lecture.black,
+            Msg::Run(RunMsg::Stop) => is_loading,
+            _ => false,
+        };
+        if !returns {
+            return Handled::No;
+        }
+        let way_back = self.way_back();
+        cx.request_effects(|model| model.update(way_back));
+        Handled::Yes
+    }
+
+    fn on_loaded(&mut self, cx: &mut Context, is_loaded: bool) {
+        if !is_loaded {
+            return cx.request(Model::leave_guided);
+        }
+        cx.session.arrive();
+        cx.follow();
+        if let Some(start) = self.start_of_answer(cx) {
+            let origin = Some(Origin::closed(None, Some(self.way_back())));
+            cx.excursion = Some(Excursion { origin, ending: Ending::Verdict, ..Excursion::default() });
+            cx.start_excursion(scene(), start, cx.session.event());
+            cx.playback.play();
+        }
     }
 
     fn place(&self, _: &Model) -> Option<Place> {
@@ -146,36 +192,6 @@ fn open(model: &mut Model, state: DrawnState, run: String) -> Vec<Effect> {
     vec![Effect::Focus(STRIP), Effect::Save]
 }
 
-fn on_loaded(model: &mut Model, is_loaded: bool) {
-    if !is_loaded {
-        return model.leave_guided();
-    }
-    model.session.arrive();
-    model.follow();
-    if let Some(start) = start_of_answer(model) {
-        let reopen = model.activity.get::<DrawnState>().map(DrawnState::way_back);
-        let origin = Some(Origin::closed(None, reopen));
-        model.excursion = Some(Excursion { origin, ending: Ending::Verdict, ..Excursion::default() });
-        model.start_excursion(scene(), start, model.session.event());
-        model.playback.play();
-    }
-}
-
-/// An answer plays from the drawn state, but skips the reassignments and restarts that arrange an election.
-fn start_of_answer(model: &Model) -> Option<Position> {
-    let is_raft = model.session.genesis().mode == Mode::KafkaRaft;
-    let last = model.session.interventions().last()?;
-    match model.activity.get::<DrawnState>()?.continuation {
-        Continuation::Start | Continuation::Why => None,
-        Continuation::Candidate(_) | Continuation::Loss if !is_raft => {
-            Some(Position { event: last.event, time: last.time })
-        }
-        // The last action is the winner's timeout.
-        Continuation::Loss => Some(Position { event: StepId(last.event.0 - 1), time: last.time }),
-        Continuation::Candidate(_) | Continuation::Crash | Continuation::Next => model.session.drawn_start(),
-    }
-}
-
 /// Opens the stored run of the drawing with this link.
 pub(crate) fn restore(model: &mut Model, saved: SavedDrawn, stage: SavedStage) -> Result<(), OpenError> {
     let Some(Place::Drawn(address, continuation)) = place_of(&saved.link) else {
@@ -196,23 +212,4 @@ pub(crate) fn restore(model: &mut Model, saved: SavedDrawn, stage: SavedStage) -
     model.reel.subject = scene();
     model.await_stage(stage);
     Ok(())
-}
-
-fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
-    let state = model.activity.get::<DrawnState>()?;
-    let is_answer = state.continuation.is_answer();
-    let is_loading = matches!(model.job, Some(Job::Read(..)));
-    let returns = match msg {
-        // A replay has nothing to keep beneath a page.
-        Msg::Page(PageMsg::Show(_)) if is_answer || is_loading => {
-            model.job = None;
-            model.leave_guided();
-            return None;
-        }
-        Msg::Page(PageMsg::Return) => !model.presentation.lecture.black,
-        Msg::Run(RunMsg::Stop) => is_loading,
-        _ => false,
-    };
-    let way_back = returns.then(|| state.way_back())?;
-    Some(model.update(way_back))
 }

@@ -2,7 +2,7 @@
 //!
 //! The student can play it, but cannot change it, inspect it or look beyond its end.
 
-use super::{ExerciseState, replace_recording};
+use crate::model::activity::OpenActivity;
 use crate::model::excursion::Excursion;
 use crate::model::{Model, StepSize};
 use crate::run::session::Session;
@@ -21,7 +21,8 @@ pub fn show_excerpt(
     compared: Option<Variant>,
 ) {
     let start = excerpt.bounds.start.unwrap_or_default();
-    replace_recording(model, Session::of(history), false);
+    let OpenActivity::Exercise(exercise) = &mut model.activity else { return };
+    exercise.replace_recording(&mut model.context, Session::of(history), false);
     model.session.seek(start.event);
     model.reel.subject = subject;
     model.step = StepSize::Beat;
@@ -32,7 +33,7 @@ pub fn show_excerpt(
 
 /// Adds these script lines to the excerpt, and plays them.
 pub fn continue_excerpt(model: &mut Model, script: &[String]) {
-    model.watch(script, |model| model.session.event());
+    model.watch(script);
     model.excursion.get_or_insert_default().bounds.end = Some(model.session.end());
 }
 
@@ -46,7 +47,7 @@ pub fn extend_excerpt(model: &mut Model, end: StepId) {
 /// Hides the stage, for a question that has its own figure.
 pub fn hide_excerpt(model: &mut Model) {
     model.freeze();
-    if let Some(exercise) = model.activity.get_mut::<ExerciseState>() {
+    if let OpenActivity::Exercise(exercise) = &mut model.activity {
         exercise.covered = true;
     }
 }

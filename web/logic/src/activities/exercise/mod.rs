@@ -10,13 +10,13 @@ pub mod excerpt;
 use crate::address::round::RoundKind;
 use crate::address::{Page, Place};
 use crate::i18n::caption::Caption;
-use crate::model::activity::{Act, Activity, Explain, Hooks, Permissions, Profile, Seek};
+use crate::model::activity::{Act, Activity, Explain, OpenActivity, Permissions, Profile, Seek};
 use crate::model::beats::plain;
 use crate::model::job::Job;
 use crate::model::navigation::Section;
 use crate::model::saved::place_of;
 use crate::model::saved::{SavedActivity, SavedStage};
-use crate::model::{ActivityMsg, Effect, Model, Notice, RunMsg};
+use crate::model::{ActivityMsg, Context, Effect, Model, Notice, RunMsg};
 use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::{NodeId, StepId};
@@ -41,6 +41,8 @@ pub enum ExerciseMsg {
     End(StepId),
     /// Show this moment as soon as the run is loaded.
     Moment(Moment),
+    /// The cursor has arrived at this moment.
+    Arrived(Moment),
     /// Call the clients of the recording by the names of their applications.
     Applications(Vec<(NodeId, String)>),
     /// Mark the things with these names while the moment is shown.
@@ -113,6 +115,88 @@ impl ExerciseState {
             place => place.clone(),
         }
     }
+
+    fn update(&mut self, cx: &mut Context, msg: ExerciseMsg) {
+        match msg {
+            ExerciseMsg::Open(_) => return cx.request_effects(|model| msg.apply(model)),
+            ExerciseMsg::Cover => self.replace_recording(cx, placeholder(), true),
+            ExerciseMsg::Reveal(text) => match Session::begin(&text) {
+                Ok((session, reading)) => {
+                    self.replace_recording(cx, session, false);
+                    cx.request(|model| model.begin_job(Job::Read(Box::new(reading), text)));
+                }
+                Err(what) => return cx.request_effects(|model| model.not_loaded(what)),
+            },
+            ExerciseMsg::End(end) => cx.excursion.get_or_insert_default().bounds.end = Some(end),
+            ExerciseMsg::Moment(_) if self.covered => {}
+            ExerciseMsg::Moment(moment) => {
+                self.moment = Some(moment);
+                if cx.job.is_none() {
+                    self.show_moment(cx);
+                }
+            }
+            ExerciseMsg::Arrived(moment) => self.moment = Some(moment),
+            ExerciseMsg::Applications(names) => self.applications = names,
+            ExerciseMsg::Causes(names) => self.causes = names,
+            ExerciseMsg::Share(rule) => {
+                if let Place::Lab(name, _) = self.address() {
+                    return cx.request_effects(|model| model.link_to(Place::Lab(name, Some(rule))));
+                }
+            }
+            ExerciseMsg::Explore => cx.request(explore),
+        }
+        cx.emit(Effect::Save);
+    }
+
+    fn replace_recording(&mut self, cx: &mut Context, session: Session, covered: bool) {
+        // By now the screen has taken a link's rule.
+        *self = ExerciseState::new(self.address(), covered);
+        cx.session = session;
+        cx.excursion = None;
+        cx.beside = None;
+        cx.job = None;
+        cx.dismiss_notice();
+        cx.playback.pause();
+        cx.player.loop_range = None;
+        cx.reel.subject = Subject::Cluster;
+        // The user may have opened a page while the worker was busy.
+        let page = cx.page.take();
+        cx.reset_view();
+        cx.page = page;
+        cx.follow();
+    }
+
+    /// Shows the moment that the screen has asked for, if any. The recording must be loaded.
+    fn show_moment(&mut self, cx: &mut Context) {
+        cx.session.arrive();
+        if self.is_lab() {
+            cx.stage.excursion.get_or_insert_default().bounds.end.get_or_insert(cx.stage.session.end());
+        }
+        let is_lab = self.is_lab();
+        if let Some(moment) = self.moment.take() {
+            let end = cx.bounds().end.unwrap_or(StepId(u64::MAX));
+            cx.playback.pause();
+            cx.selected = None;
+            cx.stage.session.seek(moment.event.map_or(cx.stage.session.end(), |event| event.min(end)));
+            if cx.show_named_scene(&moment.scene).is_err() {
+                cx.show_scene(Subject::Cluster);
+            }
+            cx.zoomed &= !is_lab;
+            if moment.event.is_none() {
+                cx.rewind(end);
+            }
+            cx.follow();
+            if !is_lab {
+                cx.request(cause::show_cause);
+            }
+            cx.request(|model| {
+                let event = Some(model.session.event());
+                ExerciseMsg::Arrived(Moment { event, ..moment }).apply(model);
+            });
+        } else {
+            cx.follow();
+        }
+    }
 }
 
 fn placeholder() -> Session {
@@ -146,8 +230,8 @@ impl Activity for ExerciseState {
         }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks { on_loaded: |model, _| show_moment(model), ..Hooks::USUAL }
+    fn on_loaded(&mut self, cx: &mut Context, _: bool) {
+        self.show_moment(cx);
     }
 
     fn place(&self, _: &Model) -> Option<Place> {
@@ -187,52 +271,34 @@ impl Activity for ExerciseState {
 
 impl ActivityMsg for ExerciseMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
-        match (self, model.activity.get_mut::<ExerciseState>()) {
+        match (self, &mut model.activity) {
             (ExerciseMsg::Open(place), _) => {
                 let effects = open_named_exercise(model, place);
                 model.coursework.is_practice_round = true;
-                return effects;
+                effects
+            }
+            (msg, OpenActivity::Exercise(exercise)) => {
+                exercise.update(&mut model.context, msg);
+                model.run_requests()
             }
             // The worker may respond after the user has left.
-            (_, None) => return Vec::new(),
-            (ExerciseMsg::Cover, _) => replace_recording(model, placeholder(), true),
-            (ExerciseMsg::Reveal(text), _) => match Session::begin(&text) {
-                Ok((session, reading)) => {
-                    replace_recording(model, session, false);
-                    model.begin_job(Job::Read(Box::new(reading), text));
-                }
-                Err(what) => return model.not_loaded(what),
-            },
-            (ExerciseMsg::End(end), _) => model.excursion.get_or_insert_default().bounds.end = Some(end),
-            (ExerciseMsg::Moment(moment), Some(exercise)) if !exercise.covered => {
-                exercise.moment = Some(moment);
-                if model.job.is_none() {
-                    show_moment(model);
-                }
-            }
-            (ExerciseMsg::Applications(names), Some(exercise)) => exercise.applications = names,
-            (ExerciseMsg::Causes(names), Some(exercise)) => exercise.causes = names,
-            (ExerciseMsg::Moment(_), _) => {}
-            (ExerciseMsg::Share(rule), Some(exercise)) => {
-                if let Place::Lab(name, _) = exercise.address() {
-                    return model.link_to(Place::Lab(name, Some(rule)));
-                }
-            }
-            (ExerciseMsg::Explore, _) => {
-                let text = model.text();
-                let subject = model.subject();
-                model.job = None;
-                model.leave_guided();
-                model.update_run(RunMsg::Load(text));
-                model.reel.subject = subject;
-            }
+            _ => Vec::new(),
         }
-        vec![Effect::Save]
     }
 
     fn waits_for_job(&self, model: &Model) -> bool {
         !model.permissions().abandon_job
     }
+}
+
+/// Makes the recording the user's own run.
+fn explore(model: &mut Model) {
+    let text = model.text();
+    let subject = model.subject();
+    model.job = None;
+    model.leave_guided();
+    model.update_run(RunMsg::Load(text));
+    model.reel.subject = subject;
 }
 
 /// Opens an incident or a lab, or else their list. A link may give only its number, or have lost its end.
@@ -277,61 +343,9 @@ pub(crate) fn restore(model: &mut Model, saved: SavedExercise, stage: SavedStage
     }
 }
 
-fn replace_recording(model: &mut Model, session: Session, covered: bool) {
-    if let Some(exercise) = model.activity.get_mut::<ExerciseState>() {
-        // By now the screen has taken a link's rule.
-        *exercise = ExerciseState::new(exercise.address(), covered);
-    }
-    model.session = session;
-    model.excursion = None;
-    model.beside = None;
-    model.job = None;
-    model.dismiss_notice();
-    model.playback.pause();
-    model.player.loop_range = None;
-    model.reel.subject = Subject::Cluster;
-    // The user may have opened a page while the worker was busy.
-    let page = model.page.take();
-    model.reset_view();
-    model.page = page;
-    model.follow();
-}
-
-/// Shows the moment that the screen has asked for, if any. The recording must be loaded.
-fn show_moment(model: &mut Model) {
-    model.session.arrive();
-    let Some(exercise) = model.activity.get_mut::<ExerciseState>() else { return };
-    if exercise.is_lab() {
-        model.stage.excursion.get_or_insert_default().bounds.end.get_or_insert(model.stage.session.end());
-    }
-    let is_lab = exercise.is_lab();
-    if let Some(moment) = exercise.moment.take() {
-        let end = model.bounds().end.unwrap_or(StepId(u64::MAX));
-        model.playback.pause();
-        model.selected = None;
-        model.stage.session.seek(moment.event.map_or(model.stage.session.end(), |event| event.min(end)));
-        if model.show_named_scene(&moment.scene).is_err() {
-            model.show_scene(Subject::Cluster);
-        }
-        model.zoomed &= !is_lab;
-        if moment.event.is_none() {
-            model.rewind(end);
-        }
-        model.follow();
-        if !is_lab {
-            cause::show_cause(model);
-        }
-        if let Some(exercise) = model.activity.get_mut::<ExerciseState>() {
-            exercise.moment = Some(Moment { event: Some(model.stage.session.event()), ..moment });
-        }
-    } else {
-        model.follow();
-    }
-}
-
 /// The caption of the moment that is shown, until the cursor moves.
 pub fn moment_caption(model: &Model) -> Option<Caption> {
-    let moment = model.activity.get::<ExerciseState>()?.moment.as_ref()?;
+    let moment = model.activity.exercise()?.moment.as_ref()?;
     let [text, why] = &moment.caption;
     (moment.event == Some(model.session.event()) && !text.is_empty())
         .then(|| plain(text.to_owned(), why.to_owned()))
@@ -352,8 +366,8 @@ fn open_round(model: &mut Model, name: &str, seed: Option<u32>) -> Vec<Effect> {
 
 /// Adds the seed to the open round's address, so that a reload or a shared link finds the same questions.
 pub fn set_round_seed(model: &mut Model, seed: Option<u32>) {
-    if let Some(Place::Drill(_, known)) =
-        model.activity.get_mut::<ExerciseState>().map(|exercise| &mut exercise.place)
+    if let OpenActivity::Exercise(exercise) = &mut model.activity
+        && let Place::Drill(_, known) = &mut exercise.place
     {
         *known = seed;
     }
@@ -362,7 +376,6 @@ pub fn set_round_seed(model: &mut Model, seed: Option<u32>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activities::States;
     use crate::activities::challenge::task::TaskMsg;
     use crate::activities::open::Open;
 

@@ -1,25 +1,31 @@
 //! What a lesson permits, and how it changes the page and the player.
 
-use super::{LessonState, is_card_concluded, stops, time};
-use super::{Progress, saved};
-use crate::activities::what_if;
+use super::{LessonState, Progress, pacing, saved};
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::i18n::caption::Caption;
-use crate::model::activity::{
-    Act, Activity, Attempt, CardScript, Explain, Hooks, Permissions, Profile, Status,
-};
+use crate::model::activity::{Act, Activity, Attempt, Explain, Handled, Permissions, Profile, Status};
 use crate::model::coursework::glossary_file;
 use crate::model::experiment::Scope;
 use crate::model::navigation::Section;
 use crate::model::saved::SavedActivity;
-use crate::model::{ActMsg, Effect, Model};
+use crate::model::{ActMsg, Context, Effect, Model, PresentMsg, TimeMsg};
+use crate::run::playback::Report;
 use kraftscope_core::beats::Beat;
 use kraftscope_core::world::words::fold_line;
 use kraftscope_scenes::sequence::Horizon;
 
 /// What a reached goal adds to the progress of an attempt: more than any number of moves.
 const REACHED: usize = 1_000_000;
+
+/// The lines that have led to a lesson's run.
+#[derive(Debug)]
+pub(crate) struct CardScript<'a> {
+    /// Each line, and whether it opens a card.
+    pub lines: Vec<(&'a str, bool)>,
+    /// The number that the page shows for the last of these cards.
+    pub card: usize,
+}
 
 impl Activity for LessonState {
     fn permissions(&self, model: &Model) -> Permissions<'_> {
@@ -34,7 +40,7 @@ impl Activity for LessonState {
         let explain = if is_solving { Explain::OnRequest } else { Explain::OnClick };
         Permissions {
             act: if acts_freely { Act::Freely } else { Act::AsWhatIf },
-            look_ahead: !is_card_concluded(model) || model.panels.has_tools,
+            look_ahead: !self.is_concluded(model) || model.panels.has_tools,
             floor: Some(self.start),
             horizon: horizon(self),
             explain: if self.open_question().is_some() { Explain::Never } else { explain },
@@ -58,16 +64,65 @@ impl Activity for LessonState {
         }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks {
-            on_time: |model, msg| time::on_time(model, &msg).unwrap_or_else(|| model.on_time(msg)),
-            on_act,
-            on_present: stops::on_remote,
-            on_report: super::on_report,
-            files,
-            translate: super::translate,
-            script,
-            ..what_if::DIVERTING
+    fn on_time(&mut self, cx: &mut Context, msg: TimeMsg) {
+        if self.control_playback(cx, &msg) == Handled::No {
+            cx.request_effects(|model| model.on_time(msg));
+        }
+    }
+
+    /// Outside a presentation, a script line starts no what-if: programs rely on it changing the lesson's own run.
+    fn on_act(&mut self, cx: &mut Context, msg: ActMsg) {
+        if let (ActMsg::Line(line), false) = (&msg, cx.presentation.is_on)
+            && let Ok(actions) = cx.session.read(line)
+        {
+            cx.request(move |model| model.act_on_run(&actions));
+            cx.emit(Effect::Save);
+        } else {
+            cx.request_effects(|model| model.on_act(msg));
+        }
+    }
+
+    fn on_present(&mut self, cx: &mut Context, msg: PresentMsg) {
+        self.follow_remote(cx, msg);
+    }
+
+    fn on_report(&mut self, cx: &mut Context, report: Report) {
+        match report {
+            Report::Finished => self.conclude_card(cx),
+            Report::Moved => {
+                self.check_goal(cx);
+                cx.request(pacing::time_shown_beat);
+            }
+            Report::BeatFound => cx.request(pacing::time_found_beat),
+            Report::Held => self.limit_hold(cx),
+            Report::Recalled if self.is_concluded(cx) && self.ends_with_idle_wait(cx) => {
+                cx.stage.reel.clear(&mut cx.stage.playback);
+            }
+            _ => {}
+        }
+    }
+
+    fn files(&self, lang: Lang) -> Vec<String> {
+        match self.passage {
+            Some(origin) => origin.files(lang),
+            None if self.own.is_some() => vec![glossary_file(lang)],
+            None => vec![self.chapter.file(lang), glossary_file(lang)],
+        }
+    }
+
+    fn translate(&mut self, cx: &mut Context) {
+        if let Some(text) = self.passage.and_then(|origin| origin.text(cx)) {
+            self.take_translation(&text, cx.terms());
+            self.own = Some(text.into());
+        } else if self.own.is_none()
+            && let Some(text) = cx.assets.text(&self.chapter.file(cx.lang))
+        {
+            self.take_translation(&text, cx.terms());
+        } else {
+            return;
+        }
+        if cx.reel.playlist.is_some() {
+            self.load_storyboard(cx);
         }
     }
 
@@ -124,14 +179,6 @@ fn horizon(lesson: &LessonState) -> Horizon {
     Horizon::Event(if lesson.progress().ran { lesson.ends } else { lesson.start.event })
 }
 
-/// Outside a presentation, a script line starts no what-if: programs rely on it changing the lesson's own run.
-fn on_act(model: &mut Model, msg: ActMsg) -> Vec<Effect> {
-    let (ActMsg::Line(line), false) = (&msg, model.presentation.is_on) else { return model.on_act(msg) };
-    let Ok(actions) = model.session.read(line) else { return model.on_act(msg) };
-    model.act_on_run(&actions);
-    vec![Effect::Save]
-}
-
 /// A what-if runs on beyond its card, so in homework the later questions count too.
 fn awaits_answer(model: &Model, lesson: &LessonState) -> bool {
     let mut cards = lesson.lesson.cards.iter().zip(&lesson.cards);
@@ -139,29 +186,20 @@ fn awaits_answer(model: &Model, lesson: &LessonState) -> bool {
     lesson.open_question().is_some() || (has_open_question && model.homework_item().is_some())
 }
 
-/// The assets that the open lesson needs in this language.
-fn files(model: &Model, lang: Lang) -> Vec<String> {
-    match model.activity.get::<LessonState>() {
-        None => Vec::new(),
-        Some(LessonState { passage: Some(origin), .. }) => origin.files(lang),
-        Some(lesson) if lesson.own.is_some() => vec![glossary_file(lang)],
-        Some(lesson) => vec![lesson.chapter.file(lang), glossary_file(lang)],
+impl LessonState {
+    /// The lesson up to the end of the open card. A solution is included only if it has been shown.
+    pub(crate) fn script(&self, cx: &Context) -> CardScript<'_> {
+        let cards = &self.lesson.cards[..=self.index];
+        let (first, genesis) = self.lesson.cluster_of(self.index);
+        let setup = genesis.lines().skip_while(|line| fold_line(line.trim()) != "----").skip(1);
+        let mut lines: Vec<_> = setup.map(|line| (line, false)).collect();
+        for (index, card) in cards.iter().enumerate().skip(first) {
+            let goal = if index < self.index || self.progress().shown { card.goal.as_ref() } else { None };
+            let solution = goal.into_iter().flat_map(|goal| &goal.solution);
+            lines.extend(card.premise().iter().map(|line| (line.as_str(), false)));
+            lines.push(("", true));
+            lines.extend(card.played_lines().iter().chain(solution).map(|line| (line.as_str(), false)));
+        }
+        CardScript { lines, card: (self.index + 1).saturating_sub(self.first_card(cx)) }
     }
-}
-
-/// The lesson up to the end of the open card. A solution is included only if it has been shown.
-fn script(model: &Model) -> Option<CardScript<'_>> {
-    let state = model.activity.get::<LessonState>()?;
-    let cards = &state.lesson.cards[..=state.index];
-    let (first, genesis) = state.lesson.cluster_of(state.index);
-    let setup = genesis.lines().skip_while(|line| fold_line(line.trim()) != "----").skip(1);
-    let mut lines: Vec<_> = setup.map(|line| (line, false)).collect();
-    for (index, card) in cards.iter().enumerate().skip(first) {
-        let goal = if index < state.index || state.progress().shown { card.goal.as_ref() } else { None };
-        let solution = goal.into_iter().flat_map(|goal| &goal.solution);
-        lines.extend(card.premise().iter().map(|line| (line.as_str(), false)));
-        lines.push(("", true));
-        lines.extend(card.played_lines().iter().chain(solution).map(|line| (line.as_str(), false)));
-    }
-    Some(CardScript { lines, card: (state.index + 1).saturating_sub(stops::first_card(model)) })
 }

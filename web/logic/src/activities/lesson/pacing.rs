@@ -5,10 +5,10 @@
 //! without a press, playback waits on the last frame of a beat. A task plays on to its result, and waits only if it
 //! needs another action.
 
-use super::LessonState;
+use super::{LessonState, Sequel};
 use crate::i18n::caption::Caption;
-use crate::model::Model;
 use crate::model::experiment;
+use crate::model::{Context, Model};
 use crate::run::player::Pace;
 use crate::run::reel::Timing;
 use kraftscope_core::beats::{Beat, Kind, Position};
@@ -129,84 +129,95 @@ impl LessonState {
             },
         }
     }
+
+    /// Gives the beat on the screen the lesson's timing. A beat that answers a press has no lead.
+    pub(super) fn time_beat(&mut self, cx: &mut Context, caption: Caption, has_lead: bool) {
+        let Some(shot) = cx.reel.shot() else { return };
+        let beat = Rc::clone(&shot.beat);
+        let mut usual = Timing::of(&beat);
+        let step = cx.playlist().and_then(|playlist| playlist.step_of(&beat));
+        // An author describes the last frame, and a folded step has the caption of its last beat.
+        usual.is_caption_last |= shot.origin.is_some() || step.is_some_and(|step| step.caption.is_some());
+        cx.reel.timing = Some(self.timing(&beat, &caption, usual, has_lead));
+        for text in [caption.sentence(), caption.why] {
+            Rc::make_mut(&mut self.shown_texts).add(&text, self.index, beat.from);
+        }
+    }
+
+    /// Decides whether the beat that has just started may play. If not, the previous one returns to the screen.
+    pub(super) fn admit_beat(&mut self, cx: &mut Context) {
+        let (Some(shot), Some(timing)) = (cx.reel.shot(), cx.reel.timing) else { return };
+        let is_too_long = cx.reel.unattended > 0.0 && is_overdue(cx, timing.lead + timing.motion);
+        let is_attempt = self.payoff_until.is_none() && self.plays_task(cx);
+        let waits = match self.payoff_until {
+            Some(until) => shot.beat.is_lapse() || shot.beat.to.time > until,
+            None if is_attempt => is_too_long && self.may_need_action(cx, &shot.beat),
+            None => is_too_long,
+        };
+        if !waits {
+            return;
+        }
+        self.payoff_until = None;
+        cx.request(move |model| {
+            if !(is_attempt && experiment::advances_by_waiting(model)) {
+                model.reel.retract();
+                wait_for_press(model);
+                experiment::prompt_for_move(model);
+            }
+        });
+    }
+
+    /// Whether an attempt or a solution is on its way to its result.
+    fn plays_task(&self, cx: &Context) -> bool {
+        if cx.playback.end().is_some() {
+            return self.progress().shown;
+        }
+        self.is_acting() && (!self.progress().reached || self.payoff_until.is_some())
+    }
+
+    /// Whether an attempt has settled short of its goal, unless waiting brings that nearer. Playing on would use up its
+    /// timeouts while the student thinks.
+    fn may_need_action(&self, cx: &Context, next: &Beat) -> bool {
+        let is_routine = next.is_lapse() || next.kind.is_traffic();
+        cx.playback.end().is_none() && is_routine && self.met_since.is_none()
+    }
+
+    /// Waits for a press, if a hold has used up the time for unattended playback.
+    pub(super) fn limit_hold(&mut self, cx: &mut Context) {
+        if is_overdue(cx, 0.0) && !self.plays_task(cx) {
+            self.payoff_until = None;
+            wait_for_press(cx);
+        }
+    }
 }
 
 /// Times a beat that playback has not found itself, such as that of an action, before it plays.
 pub(super) fn time_shown_beat(model: &mut Model) {
     if model.job.is_none() && model.plays_beats() {
-        time_beat(model, false);
+        caption_for_timing(model, false);
     }
 }
 
-/// Gives the beat on the screen the lesson's timing, once. A beat that answers a press has no lead.
-fn time_beat(model: &mut Model, has_lead: bool) {
+/// Times the beat that has just started, and has the lesson decide whether it may play.
+pub(super) fn time_found_beat(model: &mut Model) {
+    caption_for_timing(model, model.playback.is_playing());
+    Sequel::AdmitBeat.apply(model);
+}
+
+/// Gives the lesson the caption of the beat on the screen, unless that has its timing.
+fn caption_for_timing(model: &mut Model, has_lead: bool) {
     let (Some(shot), None) = (model.reel.shot(), model.reel.timing) else { return };
-    let beat = Rc::clone(&shot.beat);
-    let caption = model.caption_of(&beat);
-    let mut usual = Timing::of(&beat);
-    let step = model.playlist().and_then(|playlist| playlist.step_of(&beat));
-    // An author describes the last frame, and a folded step has the caption of its last beat.
-    usual.is_caption_last |= shot.origin.is_some() || step.is_some_and(|step| step.caption.is_some());
-    let Some(state) = model.activity.get_mut::<LessonState>() else { return };
-    model.stage.reel.timing = Some(state.timing(&beat, &caption, usual, has_lead));
-    for text in [caption.sentence(), caption.why] {
-        Rc::make_mut(&mut state.shown_texts).add(&text, state.index, beat.from);
-    }
+    Sequel::TimeBeat { caption: model.caption_of(&shot.beat), has_lead }.apply(model);
 }
 
 /// Whether playback would exceed its limit after `more` milliseconds at normal speed. A speaker has no limit.
-fn is_overdue(model: &Model, more: f64) -> bool {
-    let speed = if let Pace::Beats(speed) = model.player.pace { speed } else { 1.0 };
-    let is_limited = model.playback.is_playing() && !model.presentation.is_on;
-    is_limited && model.reel.unattended + more / speed > MAX_UNATTENDED_MS - MARGIN_MS
+fn is_overdue(cx: &Context, more: f64) -> bool {
+    let speed = if let Pace::Beats(speed) = cx.player.pace { speed } else { 1.0 };
+    let is_limited = cx.playback.is_playing() && !cx.presentation.is_on;
+    is_limited && cx.reel.unattended + more / speed > MAX_UNATTENDED_MS - MARGIN_MS
 }
 
-/// Decides whether the beat that has just started may play. If not, the previous one returns to the screen.
-pub(super) fn admit_beat(model: &mut Model) {
-    time_beat(model, model.playback.is_playing());
-    let (Some(shot), Some(timing)) = (model.reel.shot(), model.reel.timing) else { return };
-    let is_too_long = model.reel.unattended > 0.0 && is_overdue(model, timing.lead + timing.motion);
-    let payoff = model.activity.get::<LessonState>().and_then(|state| state.payoff_until);
-    let waits = match payoff {
-        Some(until) => shot.beat.is_lapse() || shot.beat.to.time > until,
-        None if plays_task(model) => is_too_long && needs_action(model),
-        None => is_too_long,
-    };
-    if waits {
-        model.reel.retract();
-        wait_for_press(model);
-        experiment::prompt_for_move(model);
-    }
-}
-
-/// Whether an attempt or a solution is on its way to its result.
-fn plays_task(model: &Model) -> bool {
-    let Some(state) = model.activity.get::<LessonState>() else { return false };
-    if model.playback.end().is_some() {
-        return state.progress().shown;
-    }
-    state.is_acting() && (!state.progress().reached || state.payoff_until.is_some())
-}
-
-/// Whether an attempt has settled short of its goal. Playing on would use up its timeouts while the student thinks.
-fn needs_action(model: &mut Model) -> bool {
-    let is_routine =
-        model.reel.shot().is_some_and(|next| next.beat.is_lapse() || next.beat.kind.is_traffic());
-    let is_met = model.activity.get::<LessonState>().is_some_and(|state| state.met_since.is_some());
-    model.playback.end().is_none() && is_routine && !is_met && !experiment::advances_by_waiting(model)
-}
-
-/// Waits for a press, if a hold has used up the time for unattended playback.
-pub(super) fn limit_hold(model: &mut Model) {
-    if is_overdue(model, 0.0) && !plays_task(model) {
-        wait_for_press(model);
-    }
-}
-
-fn wait_for_press(model: &mut Model) {
-    model.playback.interrupt();
-    model.reel.hold(f64::MAX);
-    if let Some(state) = model.activity.get_mut::<LessonState>() {
-        state.payoff_until = None;
-    }
+fn wait_for_press(cx: &mut Context) {
+    cx.playback.interrupt();
+    cx.reel.hold(f64::MAX);
 }

@@ -1,8 +1,7 @@
 //! Lessons, played frame by frame by a student who presses the main button.
 
 use super::pacing::{MAX_UNATTENDED_MS, reading_ms};
-use super::{Attempt, LessonMsg, LessonState, goal};
-use crate::activities::States;
+use super::{Attempt, LessonMsg, LessonState};
 use crate::i18n::Lang;
 use crate::model::coursework::State;
 use crate::model::experiment;
@@ -275,7 +274,7 @@ fn a_wrong_action_is_explained_and_the_goal_can_be_tried_again() {
     assert!(text.contains("45 seconds") && main_label(&model) == "lesson.retry", "{text}");
     let rest = ["start consumer-3", "shutdown consumer-1", "until down consumer-1 and consumed > 0"];
     model.session.play(&rest.map(str::to_owned)).expect("the partitions move in the end");
-    goal::check_goal(&mut model);
+    model.report_move();
     assert!(!state(&model).progress().reached);
     press(&mut model);
     assert_eq!((state(&model).progress().hints, state(&model).mistake()), (1, None));

@@ -1,11 +1,11 @@
 //! Opens a [passage] that search has found. It changes no progress in its lesson.
 
-use super::{LessonMsg, LessonState, begin_lesson, run_script, storyboard};
+use super::{LessonMsg, LessonState, begin_lesson};
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::model::coursework::{State, glossary_file};
 use crate::model::opening::OpenError;
-use crate::model::{ActivityMsg, Effect, Model, Msg};
+use crate::model::{ActivityMsg, Context, Effect, Model, Msg};
 use kraftscope_tutorials::passage::{self, Source};
 use kraftscope_tutorials::{Chapter, Item, ItemKind, Lesson};
 
@@ -51,8 +51,8 @@ impl Origin {
         LessonMsg::Open(self.source.lesson.to_owned())
     }
 
-    pub fn text(self, model: &Model) -> Option<String> {
-        let lesson = passage::parse(&model.assets.text(&self.source.file(model.lang))?).ok()?;
+    pub(super) fn text(self, cx: &Context) -> Option<String> {
+        let lesson = passage::parse(&cx.assets.text(&self.source.file(cx.lang))?).ok()?;
         passage::lesson_text(&lesson, self.card)
     }
 }
@@ -69,7 +69,7 @@ impl ActivityMsg for OpenPassage {
         if let Some(plan) = &mut model.presentation.plan {
             plan.is_suspended = true;
         }
-        run_script(model);
+        LessonMsg::Run.apply(model);
         if self.start != Start::Playing {
             model.skip();
         }
@@ -86,20 +86,6 @@ pub fn is_withheld(model: &Model, name: &str) -> bool {
     let is_at_work = model.homework_item().is_some() || model.shows_checklist();
     homework.task.items.contains(&Item { kind: ItemKind::Lesson, name: name.to_owned() })
         && (is_at_work || model.state_of(name) != State::Done)
-}
-
-/// Reloads an open passage after a change of language.
-pub(super) fn translate(model: &mut Model) {
-    let Some(text) = model.activity.get::<LessonState>().and_then(|state| state.passage?.text(model)) else {
-        return;
-    };
-    let terms = model.terms();
-    let Some(state) = model.activity.get_mut::<LessonState>() else { return };
-    state.translate(&text, terms);
-    state.own = Some(text.into());
-    if model.reel.playlist.is_some() {
-        storyboard::load_storyboard(model);
-    }
 }
 
 pub(super) fn load(model: &mut Model, name: &str, card: usize, retry: Msg) -> Result<LessonState, OpenError> {

@@ -1,7 +1,6 @@
 //! The cards that *Next* and *Back* lead through.
 
 use super::LessonState;
-use crate::model::Model;
 
 impl LessonState {
     /// The indexes of those cards. Optional ones count if `takes_all`, or while the student is on one of them.
@@ -17,15 +16,15 @@ impl LessonState {
         }
         (0..self.index).rev().take_while(|card| self.lesson.cards[*card].is_optional).last()
     }
-}
 
-/// The number of cards to turn for `by` places along the path. Homework has points for every question, and a
-/// lecturer chooses cards in a plan, so neither passes any.
-pub(super) fn distance(model: &Model, by: isize) -> isize {
-    let Some(state) = model.activity.get::<LessonState>() else { return by };
-    let path = state.path(model.presentation.is_on || model.homework_item().is_some());
-    let place = path.partition_point(|card| *card < state.index).checked_add_signed(by);
-    place.and_then(|place| path.get(place)).map_or(by, |card| card.cast_signed() - state.index.cast_signed())
+    /// The number of cards to turn for `by` places along the path.
+    pub(super) fn distance(&self, takes_all: bool, by: isize) -> isize {
+        let path = self.path(takes_all);
+        let place = path.partition_point(|card| *card < self.index).checked_add_signed(by);
+        place
+            .and_then(|place| path.get(place))
+            .map_or(by, |card| card.cast_signed() - self.index.cast_signed())
+    }
 }
 
 #[cfg(test)]

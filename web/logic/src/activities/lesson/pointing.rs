@@ -8,12 +8,12 @@ use kraftscope_tutorials::{CardAct, Target};
 
 /// The act whose targets are marked. A speaker only presses on.
 fn shown_act(model: &Model) -> Option<CardAct> {
-    if model.presentation.is_on { None } else { model.activity.get::<LessonState>()?.open_act() }
+    if model.presentation.is_on { None } else { model.activity.lesson()?.open_act() }
 }
 
 /// How the marks look.
 pub fn style(model: &Model) -> MarkStyle {
-    match model.activity.get::<LessonState>() {
+    match model.activity.lesson() {
         Some(state) if state.now().has_pins() => MarkStyle::Pins,
         _ if shown_act(model).is_some_and(|act| act.targets.len() == 1) => MarkStyle::Action,
         _ => MarkStyle::Options,
@@ -22,7 +22,7 @@ pub fn style(model: &Model) -> MarkStyle {
 
 /// The marks of the open card.
 pub fn guesses(model: &Model) -> Vec<Guess> {
-    let Some(state) = model.activity.get::<LessonState>() else { return Vec::new() };
+    let Some(state) = model.activity.lesson() else { return Vec::new() };
     let names = model.session.names();
     if let Some(act) = shown_act(model) {
         let clicked = state.progress().clicked;
@@ -79,8 +79,7 @@ pub fn choices(model: &Model) -> Vec<Msg> {
     if let Some(act) = shown_act(model) {
         return (0..act.targets.len()).map(|number| LessonMsg::Click(number).into()).collect();
     }
-    let order =
-        model.activity.get::<LessonState>().map(|state| state.now().option_order()).unwrap_or_default();
+    let order = model.activity.lesson().map(|state| state.now().option_order()).unwrap_or_default();
     let choose = |(number, option)| {
         if model.presentation.is_on {
             PresentMsg::Vote(number).into()

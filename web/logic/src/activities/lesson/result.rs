@@ -1,37 +1,47 @@
 //! Whether the student's actions have already solved a task whose result has yet to play.
 
-use super::goal::{PAYOFF, check_goal};
-use super::{Attempt, LessonState};
-use crate::model::Model;
+use super::goal::PAYOFF;
+use super::{Attempt, LessonState, Progress, Sequel};
+use crate::model::Context;
 use crate::model::experiment;
+use kraftscope_core::id::StepId;
 
-/// Finds out whether waiting solves the task, once the student has acted. `is_on_course` says that they are partway
-/// through its solution.
-pub(super) fn look_ahead(model: &mut Model, is_on_course: bool) {
-    let is_attempting =
-        model.activity.get::<LessonState>().map(LessonState::progress).is_some_and(|progress| {
-            matches!(progress.attempt, Attempt::Started | Attempt::Unneeded)
-                && !progress.shown
-                && !progress.reached
+impl LessonState {
+    /// Finds out whether waiting solves the task, once the student has acted. `is_on_course` says that they are partway
+    /// through its solution.
+    pub(super) fn look_ahead(&mut self, cx: &mut Context, is_on_course: bool) {
+        let Progress { attempt, shown, reached, .. } = *self.progress();
+        if !matches!(attempt, Attempt::Started | Attempt::Unneeded) || shown || reached {
+            return self.take_forecast(None, false);
+        }
+        cx.request_effects(move |model| {
+            let result = experiment::goal_event(model);
+            let is_stalled = !is_on_course && !experiment::advances_by_waiting(model);
+            Sequel::Forecast { result, is_stalled }.apply(model)
         });
-    let event = if is_attempting { experiment::goal_event(model) } else { None };
-    let is_stalled = is_attempting && !is_on_course && !experiment::advances_by_waiting(model);
-    if let Some(state) = model.activity.get_mut::<LessonState>() {
-        state.pending_result = event;
-        state.progress_mut().is_stalled = is_stalled;
     }
-}
 
-/// Goes to the result of a task that needs no further action, so that it counts as done. A mistake on the way still counts.
-pub(super) fn skip_to_result(model: &mut Model) {
-    let Some(state) = model.activity.get::<LessonState>() else { return };
-    let (Some(event), Some(goal)) = (state.pending_result, &state.now().goal) else { return };
-    let session = &mut model.stage.session;
-    while session.event() < event && goal.mistake(session.history(), &[]).is_none() && session.roll() {}
-    model.hold(|model| model.session.arrive());
-    check_goal(model);
-    model.hold(|model| model.stage.session.seek_time(model.stage.session.now() + PAYOFF));
-    check_goal(model);
+    pub(super) fn take_forecast(&mut self, result: Option<StepId>, is_stalled: bool) {
+        self.pending_result = result;
+        self.progress_mut().is_stalled = is_stalled;
+    }
+
+    /// Goes to the result of a task that needs no further action, so that it counts as done. A mistake on the way still counts.
+    pub(super) fn skip_to_result(&mut self, cx: &mut Context) {
+        let (Some(event), Some(goal)) = (self.pending_result, &self.now().goal) else { return };
+        let session = &mut cx.stage.session;
+        while session.event() < event && goal.mistake(session.history(), &[]).is_none() && session.roll() {}
+        cx.hold(|cx| cx.session.arrive());
+        self.check_goal(cx);
+        Sequel::SkipPayoff.request(cx);
+    }
+
+    /// Goes on until the picture shows that result.
+    pub(super) fn skip_payoff(&mut self, cx: &mut Context) {
+        let until = cx.session.now() + PAYOFF;
+        cx.hold(|cx| cx.session.seek_time(until));
+        self.check_goal(cx);
+    }
 }
 
 #[cfg(test)]

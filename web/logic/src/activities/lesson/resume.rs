@@ -1,7 +1,7 @@
 //! Gives the open lesson the progress that another tab or a homework has stored.
 
-use super::LessonState;
 use crate::model::Model;
+use crate::model::activity::OpenActivity;
 use crate::model::coursework::homework::Work;
 use crate::model::coursework::name_of;
 use crate::model::coursework::record::Record;
@@ -13,7 +13,7 @@ pub fn catch_up_lesson(model: &mut Model, stored: &str, known: Option<&str>) {
     if model.presentation.is_on || model.homework_item().is_some() {
         return;
     }
-    let Some(lesson_state) = model.activity.get_mut::<LessonState>() else { return };
+    let OpenActivity::Lesson(lesson_state) = &mut model.activity else { return };
     if lesson_state.own.is_none() && lesson_state.chapter.name == name_of(stored) {
         let mut record = Record::read(&lesson_state.record());
         record.catch_up(stored, known);
@@ -23,7 +23,7 @@ pub fn catch_up_lesson(model: &mut Model, stored: &str, known: Option<&str>) {
 
 /// Makes the open lesson show only the options that count, whatever was chosen in this tab or outside the homework.
 pub fn show_first_choices(model: &mut Model, work: Option<&Work>) {
-    let Some(lesson_state) = model.activity.get_mut::<LessonState>() else { return };
+    let OpenActivity::Lesson(lesson_state) = &mut model.activity else { return };
     let names = CardNames::of(lesson_state.chapter.name);
     for (card, progress) in lesson_state.cards.iter_mut().enumerate() {
         progress.answer = work.and_then(|work| work.choice(&names, card));

@@ -4,14 +4,13 @@
 //! takes the place of that run only if the student has departed from the script.
 
 use super::pacing::{SavedTexts, ShownTexts};
-use super::{
-    LessonState, PartProgress, Progress, begin_lesson, load_lesson, passage, recall, run_script, solve,
-};
+use super::{LessonMsg, LessonState, PartProgress, Progress, begin_lesson, load_lesson, passage, recall};
 use crate::address::Place;
+use crate::model::activity::OpenActivity;
 use crate::model::coursework::glossary_file;
 use crate::model::opening::OpenError;
 use crate::model::saved::{SavedStage, place_of};
-use crate::model::{Model, Msg};
+use crate::model::{ActivityMsg, Model, Msg};
 use kraftscope_core::history::History;
 use kraftscope_messages::demonstration::Moment;
 use kraftscope_tutorials::Chapter;
@@ -115,7 +114,7 @@ impl SavedLesson {
         let find = |label: &String| names.find(label).filter(|card| *card < state.lesson.cards.len());
         state.index = self.card.as_ref().and_then(find).unwrap_or(state.index);
         let others = self.others.iter().filter_map(|(label, progress)| Some((find(label)?, progress)));
-        let open = model.activity.get::<LessonState>().filter(|open| open.lesson == state.lesson);
+        let open = model.activity.lesson().filter(|open| open.lesson == state.lesson);
         for (card, saved) in Vec::from_iter(others.chain([(state.index, &self.progress)])) {
             state.cards[card] = with_results(saved, &state.cards[card]);
         }
@@ -159,9 +158,9 @@ pub(crate) fn restore(
         return Ok(());
     }
     if progress.shown {
-        solve(model);
+        LessonMsg::Solve.apply(model);
     } else if progress.ran {
-        run_script(model);
+        LessonMsg::Run.apply(model);
     }
     let is_within_script = model.playback.end().is_some_and(|end| stored.event() < end);
     if !stage.is_in_script().unwrap_or(is_within_script && !progress.reached) {
@@ -180,17 +179,17 @@ pub(crate) fn restore(
     } else if stage.is_in_script().is_none() {
         model.hold(|model| model.session.seek(cursor));
     }
-    let Some(state) = model.activity.get_mut::<LessonState>() else { return Ok(()) };
+    let OpenActivity::Lesson(state) = &mut model.activity else { return Ok(()) };
     *state.progress_mut() = Progress { solved: progress.solved || progress.reached, ..progress };
     state.shown_texts = Rc::new(ShownTexts::restored(saved.shown_texts));
     if saved.parts.len() == state.parts.len() {
         state.parts = saved.parts;
     } else {
-        state.parts = super::goal::parts(state.now().goal.as_ref(), &model.stage.session);
+        state.parts = super::goal::parts(state.now().goal.as_ref(), &model.context.stage.session);
     }
     if sums_up && is_stored {
         state.start = saved.start.map_or(state.start, Moment::position);
-        state.look(&model.stage.session);
+        state.look(&model.context.stage.session);
     }
     model.await_stage(if is_stored { stage } else { stage.without_run() });
     Ok(())

@@ -268,7 +268,7 @@ impl LessonState {
     }
 
     /// Replaces the lesson's text with a translation.
-    pub(super) fn translate(&mut self, text: &str, terms: Vec<Term>) {
+    pub(super) fn take_translation(&mut self, text: &str, terms: Vec<Term>) {
         if let Ok(lesson) = Lesson::read(text)
             && lesson.cards.len() == self.cards.len()
         {

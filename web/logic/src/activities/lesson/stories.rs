@@ -2,13 +2,13 @@
 
 use super::LessonState;
 use crate::activities::answer_story::OpenStory;
-use crate::model::Model;
 
-/// The story that follows the answer that has just been given, unless it waits for the ending.
-pub(super) fn of_answer(model: &Model) -> Option<OpenStory> {
-    let state = model.activity.get::<LessonState>()?;
-    let story = state.now().story(state.progress().answer?)?;
-    (!story.is_deferred).then_some(OpenStory(state.index, story.option))
+impl LessonState {
+    /// The story that follows the answer that has just been given, unless it waits for the ending.
+    pub(super) fn story_of_answer(&self) -> Option<OpenStory> {
+        let story = self.now().story(self.progress().answer?)?;
+        (!story.is_deferred).then_some(OpenStory(self.index, story.option))
+    }
 }
 
 /// The stories of a card whose script has run, or those that have waited for the summary.

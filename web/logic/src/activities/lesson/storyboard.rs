@@ -4,19 +4,20 @@
 //! block, the reel finds the beats as it does in the sandbox.
 
 use super::LessonState;
-use crate::model::{Model, Notice};
+use crate::model::{Context, Notice};
 use crate::run::reel::playlist::{Playlist, Script, Step};
 
-/// Computes the steps of the open card. If its `beats` block is wrong, the page reports it, and every beat plays.
-pub(super) fn load_storyboard(model: &mut Model) {
-    let Some(state) = model.activity.get::<LessonState>() else { return };
-    model.stage.reel.playlist = None;
-    if state.now().beats.is_empty() {
-        return;
-    }
-    match playlist(state) {
-        Ok(playlist) => model.reel.playlist = Some(playlist),
-        Err(what) => model.notify(Notice::refusal(what)),
+impl LessonState {
+    /// Computes the steps of the open card. If its `beats` block is wrong, the page reports it, and every beat plays.
+    pub(super) fn load_storyboard(&self, cx: &mut Context) {
+        cx.reel.playlist = None;
+        if self.now().beats.is_empty() {
+            return;
+        }
+        match playlist(self) {
+            Ok(playlist) => cx.reel.playlist = Some(playlist),
+            Err(what) => cx.notify(Notice::refusal(what)),
+        }
     }
 }
 

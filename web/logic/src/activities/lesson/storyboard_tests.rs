@@ -1,9 +1,10 @@
 //! Key beats and folded steps, as a student sees them.
 
+use super::LessonMsg;
 use super::pacing_tests::{answer_first, open, state, watch_all};
-use super::{LessonMsg, LessonState};
 use crate::activities::compare::CompareMsg;
 use crate::i18n::Lang;
+use crate::model::activity::OpenActivity;
 use crate::model::{Model, PageMsg, TimeMsg};
 use kraftscope_tutorials::CHAPTERS;
 
@@ -45,8 +46,8 @@ fn every_card_rests_on_its_key_beat_within_two_presses() {
             while state(&model).has_next() {
                 let next = state(&model).index + 1;
                 let place = format!("{} {} card {next}", chapter.name, lang.tag());
-                model.activity.get_mut::<LessonState>().expect("a lesson is open").shown_texts =
-                    std::rc::Rc::default();
+                let OpenActivity::Lesson(lesson) = &mut model.activity else { panic!("no lesson is open") };
+                lesson.shown_texts = std::rc::Rc::default();
                 problems.extend(play_card(&mut model).map(|problem| format!("{place} {problem}")));
                 model.send(LessonMsg::Card(next));
                 let start = state(&model).lesson.opening(next).expect("the lesson runs");

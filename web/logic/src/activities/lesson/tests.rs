@@ -1,7 +1,6 @@
 //! Lessons, driven by messages alone.
 
 use super::*;
-use crate::activities::States;
 use crate::activities::open::OpenMsg;
 use crate::activities::open::reloaded;
 use crate::model::Theme;

@@ -3,7 +3,7 @@
 //! Each is the task's solution with one change. `harmless_moves.txt` lists the changes that still solve their task.
 
 use super::pacing_tests::{main_label, open, state, watch};
-use super::{Attempt, LessonMsg, goal};
+use super::{Attempt, LessonMsg};
 use crate::i18n::Lang;
 use crate::model::experiment;
 use crate::model::{ActMsg, Model};
@@ -109,15 +109,15 @@ fn play(model: &mut Model, goal: &Goal, moves: &[Move]) -> bool {
 /// What the card says once waiting changes nothing more.
 fn verdict(model: &mut Model, goal: &Goal) -> &'static str {
     model.follow();
-    goal::check_goal(model);
+    model.report_move();
     while state(model).mistake().is_none() && experiment::advances_by_waiting(model) {
         wait(model, goal, DELAY, None);
-        goal::check_goal(model);
+        model.report_move();
     }
     // The verdict waits until the picture shows the new leader.
     while state(model).met_since.is_some() && model.session.roll() {
         model.session.arrive();
-        goal::check_goal(model);
+        model.report_move();
     }
     match state(model) {
         state if state.progress().reached => "solved",

@@ -3,9 +3,9 @@
 //! While the page shows the present, the playback controls drive the cluster: pausing freezes it, and every client
 //! waits. Seeking back affects only the page, and the cluster keeps running. Acting in the past forks a private run.
 
-use crate::model::activity::{Activity, Hooks, Intent, Permissions, Profile};
+use crate::model::activity::{Activity, Intent, OpenActivity, Permissions, Profile};
 use crate::model::saved::SavedActivity;
-use crate::model::{ActMsg, ActivityMsg, Effect, Handover, Model, Notice, StepSize, TimeMsg};
+use crate::model::{ActMsg, ActivityMsg, Context, Effect, Handover, Model, Notice, StepSize, TimeMsg};
 use crate::run::conditions;
 use crate::run::player::Pace;
 use crate::run::session::{FeedUpdate, Session};
@@ -67,6 +67,20 @@ pub enum LiveStatus {
     Ended,
 }
 
+impl Live {
+    /// Notes what a message says about the cluster and its clients.
+    fn take_status(&mut self, msg: &LiveMsg) {
+        if matches!(msg, LiveMsg::Began(..) | LiveMsg::Advanced(..) | LiveMsg::Ended) {
+            self.is_running = *msg != LiveMsg::Ended;
+        }
+        if let LiveMsg::Advanced(_, guests) = msg
+            && *self.guests != *guests
+        {
+            self.guests = Rc::new(guests.clone());
+        }
+    }
+}
+
 impl Activity for Live {
     fn permissions(&self, model: &Model) -> Permissions<'_> {
         Permissions::without_excursions(model)
@@ -81,27 +95,54 @@ impl Activity for Live {
         SavedActivity::default()
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks {
-            on_time: |model, msg| if control_cluster(model, &msg) { Vec::new() } else { model.on_time(msg) },
-            on_act,
-            act,
-            ..Hooks::USUAL
+    fn on_time(&mut self, cx: &mut Context, msg: TimeMsg) {
+        if !control_cluster(cx, &msg) {
+            cx.request_effects(|model| model.on_time(msg));
+        }
+    }
+
+    fn on_act(&mut self, cx: &mut Context, msg: ActMsg) {
+        match msg {
+            // Real clients have seen the past, so it cannot change.
+            ActMsg::Undo | ActMsg::Remove(_) | ActMsg::Move(..) | ActMsg::Switch(_)
+                if cx.session.is_fed() =>
+            {
+                cx.notify(Notice::bad("live.seen", Vec::new()));
+            }
+            ActMsg::Line(line) if cx.session.follows() => {
+                send_to_cluster(cx, line);
+                cx.emit(Effect::Save);
+            }
+            msg => cx.request_effects(|model| model.on_act(msg)),
+        }
+    }
+
+    /// Sends actions in the present to the cluster. In the past, they fork a private run.
+    fn act(&mut self, cx: &mut Context, actions: Vec<Action>) {
+        if cx.session.follows() {
+            cx.close_menu();
+            actions.iter().for_each(|action| send_to_cluster(cx, cx.session.line(action)));
+        } else if cx.session.is_fed() {
+            cx.session.part();
+            cx.request(move |model| {
+                model.perform(&actions, |_, args| {
+                    Notice::good("live.alone", args).with_button("live.back", LiveMsg::Join)
+                });
+            });
+        } else {
+            cx.request(move |model| model.act_on_run(&actions));
         }
     }
 }
 
 impl ActivityMsg for LiveMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
-        let is_running = self != LiveMsg::Ended;
-        if let (Some(live), LiveMsg::Began(..) | LiveMsg::Advanced(..) | LiveMsg::Ended) =
-            (model.bottom_mut().get_mut::<Live>(), &self)
-        {
-            live.is_running = is_running;
+        if let OpenActivity::Live(live) = model.bottom_mut() {
+            live.take_status(&self);
         }
         let must_listen = match self {
-            LiveMsg::Began(run, servers) => return begin_live(model, &run, servers),
-            LiveMsg::Advanced(news, guests) => !hear(model, news, guests),
+            LiveMsg::Began(run, servers) => return begin_live(model, &run, &servers),
+            LiveMsg::Advanced(news, _) => !hear(model, news),
             LiveMsg::Refused(why) => return model.refuse(why),
             LiveMsg::Ended => {
                 model.session.part();
@@ -120,7 +161,7 @@ impl ActivityMsg for LiveMsg {
 
 /// Makes the page wait for the run of a live cluster.
 pub fn wait_for_cluster(model: &mut Model) {
-    model.replace_sandbox(Live { guests: Rc::default(), servers: "".into(), is_running: true });
+    *model.bottom_mut() = Live { guests: Rc::default(), servers: "".into(), is_running: true }.into();
     model.welcome = false;
     model.playback.pause();
     model.panels.dock_open = true;
@@ -129,7 +170,7 @@ pub fn wait_for_cluster(model: &mut Model) {
 
 /// The live cluster, even while another activity is shown above it.
 pub fn cluster(model: &Model) -> Option<&Live> {
-    model.stack().last()?.get()
+    model.stack().last()?.live()
 }
 
 /// How the displayed run relates to the live cluster, if the page was opened on one.
@@ -145,7 +186,7 @@ pub fn live_status(model: &Model) -> Option<LiveStatus> {
     })
 }
 
-fn begin_live(model: &mut Model, run: &str, servers: String) -> Vec<Effect> {
+fn begin_live(model: &mut Model, run: &str, servers: &str) -> Vec<Effect> {
     let mut session = match Session::load(run) {
         Ok(session) => session,
         Err(why) => return model.refuse(why),
@@ -154,54 +195,51 @@ fn begin_live(model: &mut Model, run: &str, servers: String) -> Vec<Effect> {
     model.assets.forget();
     model.replace_session(session);
     model.dismiss_notice();
-    if let Some(live) = model.bottom_mut().get_mut::<Live>() {
-        live.servers = servers.as_str().into();
+    if let OpenActivity::Live(live) = model.bottom_mut() {
+        live.servers = servers.into();
     }
     Vec::new()
 }
 
 /// Returns whether the page still has the whole run.
-fn hear(model: &mut Model, news: FeedUpdate, guests: Vec<LiveClient>) -> bool {
-    if let Some(live) = model.bottom_mut().get_mut::<Live>().filter(|live| *live.guests != guests) {
-        live.guests = Rc::new(guests);
-    }
-    if model.session.follows() {
+fn hear(cx: &mut Context, news: FeedUpdate) -> bool {
+    if cx.session.follows() {
         if news.held {
-            model.playback.pause()
+            cx.playback.pause()
         } else {
-            model.playback.play()
+            cx.playback.play()
         }
-        model.player.pace = Pace::Constant(news.pace);
+        cx.player.pace = Pace::Constant(news.pace);
     }
-    model.session.feed().is_none_or(|feed| feed.hear(news))
+    cx.session.feed().is_none_or(|feed| feed.hear(news))
 }
 
 /// Queues a command for the cluster.
-fn queue_command(model: &mut Model, what: String) {
-    model.outbox.push(Effect::Handover(Handover::SendToCluster(what)));
+fn queue_command(cx: &mut Context, what: String) {
+    cx.outbox.push(Effect::Handover(Handover::SendToCluster(what)));
 }
 
 /// Applies a playback message to the cluster. Returns whether the message was handled.
-fn control_cluster(model: &mut Model, msg: &TimeMsg) -> bool {
-    if !model.session.follows() {
-        return *msg == TimeMsg::ToEnd && model.rejoin_feed();
+fn control_cluster(cx: &mut Context, msg: &TimeMsg) -> bool {
+    if !cx.session.follows() {
+        return *msg == TimeMsg::ToEnd && cx.rejoin_feed();
     }
     let pace = |pace: Pace| format!("pace {}", pace.factor().min(1.0));
     let commands = match msg {
-        TimeMsg::Toggle if model.playback.is_playing() => "hold".into(),
+        TimeMsg::Toggle if cx.playback.is_playing() => "hold".into(),
         TimeMsg::Toggle | TimeMsg::Play => "go".into(),
         TimeMsg::Pause => "hold".into(),
-        TimeMsg::Forward => match model.step {
+        TimeMsg::Forward => match cx.step {
             StepSize::Action => "step".into(),
             StepSize::Message => "step message".into(),
             StepSize::Beat | StepSize::Notable => "step notable".into(),
         },
         TimeMsg::ForwardNotable => "step notable".into(),
         TimeMsg::SetPace(chosen) => pace(*chosen),
-        TimeMsg::Faster => pace(model.player.pace.shifted(true)),
-        TimeMsg::Slower => pace(model.player.pace.shifted(false)),
+        TimeMsg::Faster => pace(cx.player.pace.shifted(true)),
+        TimeMsg::Slower => pace(cx.player.pace.shifted(false)),
         TimeMsg::Until(condition) => {
-            let known = conditions::of(model.session.genesis().mode);
+            let known = conditions::of(cx.session.genesis().mode);
             let known = known.into_iter().find(|(name, _)| name == condition);
             format!("until {}", known.map_or(condition.as_str(), |(_, condition)| condition))
         }
@@ -209,51 +247,21 @@ fn control_cluster(model: &mut Model, msg: &TimeMsg) -> bool {
         TimeMsg::SetStep(_) => return false,
         _ => {
             // Seeking back affects only this page.
-            if let Some(feed) = model.session.feed() {
+            if let Some(feed) = cx.session.feed() {
                 feed.follows = false;
             }
-            model.playback.pause();
+            cx.playback.pause();
             return false;
         }
     };
-    model.overlay = None;
-    queue_command(model, commands);
+    cx.overlay = None;
+    queue_command(cx, commands);
     true
 }
 
-fn on_act(model: &mut Model, msg: ActMsg) -> Vec<Effect> {
-    match msg {
-        // Real clients have seen the past, so it cannot change.
-        ActMsg::Undo | ActMsg::Remove(_) | ActMsg::Move(..) | ActMsg::Switch(_) if model.session.is_fed() => {
-            model.notify(Notice::bad("live.seen", Vec::new()));
-            Vec::new()
-        }
-        ActMsg::Line(line) if model.session.follows() => {
-            send_to_cluster(model, line);
-            vec![Effect::Save]
-        }
-        msg => model.on_act(msg),
-    }
-}
-
-/// Sends actions in the present to the cluster. In the past, they fork a private run.
-fn act(model: &mut Model, actions: &[Action]) {
-    if model.session.follows() {
-        model.close_menu();
-        actions.iter().for_each(|action| send_to_cluster(model, model.session.line(action)));
-    } else if model.session.is_fed() {
-        model.session.part();
-        model.perform(actions, |_, args| {
-            Notice::good("live.alone", args).with_button("live.back", LiveMsg::Join)
-        });
-    } else {
-        model.act_on_run(actions);
-    }
-}
-
-fn send_to_cluster(model: &mut Model, line: String) {
-    model.notify(Notice::good("live.said", vec![("action", line.clone())]));
-    queue_command(model, line);
+fn send_to_cluster(cx: &mut Context, line: String) {
+    cx.notify(Notice::good("live.said", vec![("action", line.clone())]));
+    queue_command(cx, line);
 }
 
 #[cfg(test)]

@@ -1,9 +1,10 @@
 //! The exact place within a cue of a plan, which outlasts the activity itself.
 
-use crate::activities::challenge::{ChallengeMsg, ChallengeState};
+use crate::activities::challenge::ChallengeMsg;
 use crate::activities::compare::CompareMsg;
-use crate::activities::demonstration::{self, DemonstrationState};
-use crate::activities::lesson::{LessonMsg, LessonState, stops};
+use crate::activities::demonstration::{self};
+use crate::activities::lesson::{LessonMsg, stops};
+use crate::model::activity::OpenActivity;
 use crate::model::presentation::Cue;
 use crate::model::{ActivityMsg, Model};
 use kraftscope_core::beats::Position;
@@ -35,18 +36,15 @@ pub fn cue_place(model: &Model) -> Option<CuePlace> {
                 .then(|| CuePlace { comparison: Some(model.text()), ..CuePlace::default() });
         }
         Cue::Demonstration(_) => {
-            return Some(CuePlace {
-                card: model.activity.get::<DemonstrationState>()?.index,
-                ..CuePlace::default()
-            });
+            return Some(CuePlace { card: model.activity.demonstration()?.index, ..CuePlace::default() });
         }
         Cue::Lesson(..) | Cue::Challenge(_) => {}
     }
     let beat = model.playback.end().map(|_| model.reel.shot().map_or(model.position(), |shot| shot.beat.to));
-    if let Some(attempt) = model.activity.get::<ChallengeState>() {
+    if let Some(attempt) = model.activity.challenge() {
         return Some(CuePlace { shows_solution: attempt.shown, beat, ..CuePlace::default() });
     }
-    let lesson = stops::planned_cards(model).and(model.activity.get::<LessonState>())?;
+    let lesson = stops::planned_cards(model).and(model.activity.lesson())?;
     let lecture = &model.presentation.lecture;
     Some(CuePlace {
         comparison: None,
@@ -84,7 +82,7 @@ fn go_to_beat(model: &mut Model, place: &CuePlace) {
         stops::planned_cards(model).is_some_and(|(first, last)| (first..=last).contains(&place.card));
     if is_planned || stops::closing_sequence(model) == Some(place.card) {
         replay_card(model, place);
-    } else if place.shows_solution && model.activity.get::<ChallengeState>().is_some() {
+    } else if place.shows_solution && model.activity.challenge().is_some() {
         ChallengeMsg::Solve.apply(model);
     }
     model.playback.pause();
@@ -101,7 +99,7 @@ fn go_to_beat(model: &mut Model, place: &CuePlace) {
 
 fn replay_card(model: &mut Model, place: &CuePlace) {
     LessonMsg::Card(place.card).apply(model);
-    if let Some(lesson) = model.activity.get_mut::<LessonState>() {
+    if let OpenActivity::Lesson(lesson) = &mut model.activity {
         lesson.progress_mut().answer = place.answer;
         lesson.progress_mut().is_waived = place.has_run && place.answer.is_none();
     }

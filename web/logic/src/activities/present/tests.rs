@@ -1,4 +1,3 @@
-use crate::activities::States;
 use crate::activities::lesson::stops::{self, Stop};
 use crate::activities::lesson::{LessonMsg, LessonState};
 use crate::model::{Model, PageMsg, PresentMsg, TimeMsg};

@@ -7,18 +7,18 @@ mod story;
 #[cfg(test)]
 mod tests;
 
+use crate::model::activity::{Act, Activity, Handled, Intent, Permissions, Profile, Rank, Status};
 use crate::model::saved::SavedActivity;
+use crate::model::{ActivityMsg, Context, Effect, Model, Msg};
 pub(crate) use saved::{KIND, restore};
 
 use super::what_if::concerns_origin;
 use crate::address::Place;
 use crate::i18n::capital;
 use crate::i18n::caption::Caption;
-use crate::model::activity::{Act, Activity, Hooks, Intent, Permissions, Profile, Rank, Status};
 use crate::model::beats::plain;
 use crate::model::excursion::{Ending, Excursion};
 use crate::model::result::FORM;
-use crate::model::{ActivityMsg, Effect, Model, Msg};
 use crate::run::report::{Destination, Sight};
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
@@ -52,8 +52,17 @@ impl Activity for VisitState {
         Profile { rank: Rank::Excursion, has_header_clock: true, ..Profile::default() }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks { intercept, ..Hooks::USUAL }
+    /// Passes on the messages that are meant for the activity beneath.
+    fn intercept(&mut self, cx: &mut Context, msg: &Msg) -> Handled {
+        if cx.origin().is_none() || !concerns_origin(msg) {
+            return Handled::No;
+        }
+        let msg = msg.clone();
+        cx.request_effects(|model| {
+            model.leave_excursion();
+            model.update(msg)
+        });
+        Handled::Yes
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
@@ -86,7 +95,7 @@ impl ActivityMsg for Visit {
 fn start(model: &mut Model, destination: Destination) -> Option<()> {
     let report = model.report()?;
     let run = report.runs.get(destination.run)?;
-    let mut history = (model.activity.hooks().reported_run)(model, destination.run)?;
+    let mut history = model.activity.reported_run(model, destination.run)?;
     history.run_to(run.sheet.end, MAX_EVENTS_PER_LINE);
     let playlist = model.words(|words| story::playlist(words, &history, &run.sheet, &destination));
     let subject = scene(model.subject(), &destination.sight);
@@ -128,15 +137,6 @@ const fn scene(current: Subject, sight: &Sight) -> Subject {
         (Sight::State(Some(subject)), _) => *subject,
         (Sight::Record(_, track), _) => Subject::Partition(track.partition),
     }
-}
-
-/// Passes on the messages that are meant for the activity beneath.
-fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
-    model.origin()?;
-    concerns_origin(msg).then(|| {
-        model.leave_excursion();
-        model.update(msg.clone())
-    })
 }
 
 pub fn caption(model: &Model, state: &VisitState) -> Caption {

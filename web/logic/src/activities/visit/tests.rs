@@ -38,7 +38,7 @@ fn story_of(mut model: Model) -> String {
     model.send(Visit(model.form().expect("a form").destinations[&Part::Entry(0, 2)].clone()));
     let mut captions = Vec::new();
     for _ in 0..15 {
-        captions.push(caption(&model, model.activity.get().expect("a visit")).sentence());
+        captions.push(caption(&model, model.activity.visit().expect("a visit")).sentence());
         step(&mut model);
     }
     assert!(model.is_at_end() && model.followed.is_some() && !model.causes().is_empty(), "{captions:#?}");

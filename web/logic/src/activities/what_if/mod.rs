@@ -20,18 +20,20 @@ mod variation;
 pub use assumption::Assumption;
 pub(crate) use saved::{KIND, restore};
 
+use crate::activities::lesson::CardScript;
 use crate::address::Place;
 use crate::i18n::caption::Caption;
 use crate::i18n::{capital, t, tr};
 use crate::model::activity::{
-    Act, Activity, Explain, Hooks, Intent, MAIN_BUTTON, Permissions, Profile, Rank, Status,
+    Act, Activity, Explain, Handled, Intent, MAIN_BUTTON, Permissions, Profile, Rank, Status,
 };
 use crate::model::beats::plain;
 use crate::model::excursion::{Ending, Excursion};
 use crate::model::navigation::Section;
 use crate::model::presentation::Cue;
 use crate::model::saved::SavedActivity;
-use crate::model::{ActMsg, ActivityMsg, Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
+use crate::model::{ActMsg, ActivityMsg, Context, Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
+use crate::run::report::Report;
 use crate::run::session::Session;
 use assumption::Change;
 use choices::Choices;
@@ -54,9 +56,6 @@ pub const CAPTION: &str = "what-if-caption";
 const MAX_REPEATED_EVENTS: u64 = 50_000;
 /// What a what-if shows even if the card hides it, because faults and writes make no sense without it.
 const REVEALED: [Sign; 5] = [Sign::Brokers, Sign::Acks, Sign::Isr, Sign::Sessions, Sign::Controller];
-
-/// The hooks of an activity whose permissions may turn an action into a what-if.
-pub(crate) const DIVERTING: Hooks = Hooks { intercept, act, ..Hooks::USUAL };
 
 /// Messages for what-ifs.
 #[derive(Clone, Debug, PartialEq)]
@@ -103,7 +102,7 @@ impl WhatIfState {
         if model.shows_ending() {
             return self.route.run.script.first_assumption().is_none();
         }
-        what_if_progress(model).map_or_else(|| model.is_at_start(), |(number, _)| number <= 1)
+        self.progress(model).map_or_else(|| model.is_at_start(), |(number, _)| number <= 1)
     }
 
     fn offers(&self, model: &Model) -> &Offers {
@@ -122,6 +121,12 @@ impl WhatIfState {
     pub fn comparison(&self, model: &Model) -> &Comparison {
         self.comparison.get_or_init(|| model.words(|words| outcome::compare(&self.route, words)))
     }
+
+    fn progress(&self, cx: &Context) -> Option<(usize, usize)> {
+        let starts = &self.route.beat_starts;
+        let shown = cx.reel.shot()?.beat.to;
+        Some((starts.partition_point(|start| *start < shown), starts.len()))
+    }
 }
 
 impl Activity for WhatIfState {
@@ -139,8 +144,25 @@ impl Activity for WhatIfState {
         }
     }
 
-    fn hooks(&self) -> Hooks {
-        Hooks { report: outcome::report, reported_run: outcome::reported_run, ..DIVERTING }
+    fn intercept(&mut self, cx: &mut Context, msg: &Msg) -> Handled {
+        match msg {
+            Msg::Act(ActMsg::Undo) => {
+                cx.request_effects(Model::leave_excursion);
+                return Handled::Yes;
+            }
+            Msg::Present(_) if cx.presentation.lecture.black => {}
+            _ if concerns_origin(msg) => cx.request_effects(Model::leave_excursion),
+            _ => {}
+        }
+        Handled::No
+    }
+
+    fn report(&self, model: &Model) -> Option<Rc<Report>> {
+        model.shows_ending().then(|| Rc::clone(&self.comparison(model).report))
+    }
+
+    fn reported_run(&self, model: &Model, index: usize) -> Option<History> {
+        self.comparison(model).run(&self.route, index)
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
@@ -188,7 +210,7 @@ pub fn what_if_offers(model: &Model) -> Offers {
     if !model.offers_what_ifs() {
         return Offers::default();
     }
-    match model.activity.get::<WhatIfState>().filter(|what_if| what_if.is_choosing(model)) {
+    match model.activity.what_if().filter(|what_if| what_if.is_choosing(model)) {
         Some(what_if) => what_if.offers(model).clone(),
         None => offers_in(model, model.session.history(), &model.session.view(), model.subject(), None),
     }
@@ -209,7 +231,7 @@ fn offers_in(
         beat: if timed.is_some() { None } else { model.reel.shot().map(|shot| &*shot.beat) },
         is_repeatable: history.event().0 < MAX_REPEATED_EVENTS && model.session.drawn_start().is_none(),
         shows_consumers: !model.hidden().contains(&Sign::Readers),
-        is_what_if: model.activity.get::<WhatIfState>().is_some(),
+        is_what_if: model.activity.what_if().is_some(),
     };
     let mut all = situation.assumptions();
     if let Some(timed) = timed {
@@ -224,12 +246,13 @@ fn offers_in(
     Offers { suggested: situation.suggest(&all), all }
 }
 
-fn act(model: &mut Model, actions: &[Action]) {
-    if model.permissions().act == Act::AsWhatIf {
+/// Starts a what-if with these actions, if the open activity permits no others. Returns whether that is so.
+pub(crate) fn maybe_divert_actions(model: &mut Model, actions: &[Action]) -> bool {
+    let is_diverted = model.permissions().act == Act::AsWhatIf;
+    if is_diverted {
         suppose(model, Assumption::of_actions(actions));
-    } else {
-        model.act_on_run(actions);
     }
+    is_diverted
 }
 
 fn suppose(model: &mut Model, assumption: Assumption) -> Vec<Effect> {
@@ -257,7 +280,7 @@ fn choices_with(model: &Model, assumption: Assumption) -> (Choices, Vec<Assumpti
         what_if.is_choosing(model)
             && (assumption.at.is_none() || what_if.offers(model).all.contains(assumption))
     };
-    let (mut choices, timed) = match model.activity.get::<WhatIfState>() {
+    let (mut choices, timed) = match model.activity.what_if() {
         Some(what_if)
             if matches!(assumption.change, Change::Setup(_)) || is_simultaneous(what_if, &assumption) =>
         {
@@ -270,8 +293,7 @@ fn choices_with(model: &Model, assumption: Assumption) -> (Choices, Vec<Assumpti
         }
         None => {
             let shown = model.session.history();
-            let cards =
-                (model.activity.hooks().script)(model).and_then(|cards| Script::of_cards(&cards, shown));
+            let cards = card_script(model).and_then(|cards| Script::of_cards(&cards, shown));
             let script = cards.unwrap_or_else(|| Script::of_history(shown));
             (Choices::new(shown.clone(), script, model.position(), model.subject()), timed_offers())
         }
@@ -280,9 +302,14 @@ fn choices_with(model: &Model, assumption: Assumption) -> (Choices, Vec<Assumpti
     (choices, timed)
 }
 
+/// The lines that have led to the run of the open lesson.
+fn card_script(model: &Model) -> Option<CardScript<'_>> {
+    Some(model.activity.lesson()?.script(model))
+}
+
 /// The error is the key of a text.
 fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'static str> {
-    if model.activity.get::<WhatIfState>().is_some_and(|it| assumption.undoes(&it.route.choices.variations)) {
+    if model.activity.what_if().is_some_and(|it| assumption.undoes(&it.route.choices.variations)) {
         return Err(script_run::IMPOSSIBLE);
     }
     let steps = saved::steps_with(model, &assumption);
@@ -302,7 +329,7 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
         offers: OnceCell::new(),
         status: model.activity.status(),
         syllabus: model.profile().syllabus.cloned().unwrap_or_default(),
-        card: (model.activity.hooks().script)(model).map(|script| script.card),
+        card: card_script(model).map(|script| script.card),
         interrupts_demonstration: matches!(model.cue(), Some(Cue::Demonstration(_))),
     };
     // A scene with neither readers nor a high watermark may omit the consumers, which a what-if's captions name.
@@ -319,21 +346,13 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     Ok(())
 }
 
-/// Handles the messages that start a what-if, or mean something else during one.
-fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
-    if model.permissions().act == Act::AsWhatIf
-        && let Some(assumption) = assumption_of(model, msg)
-    {
-        return Some(suppose(model, assumption));
+/// Starts the what-if of a touched message or timer, if the open activity asks for that. Returns its effects.
+pub(crate) fn divert_touch(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
+    if !matches!(msg, Msg::Act(_)) || model.permissions().act != Act::AsWhatIf {
+        return None;
     }
-    model.activity.get::<WhatIfState>()?;
-    match msg {
-        Msg::Act(ActMsg::Undo) => return Some(model.leave_excursion()),
-        Msg::Present(_) if model.presentation.lecture.black => {}
-        _ if concerns_origin(msg) => drop(model.leave_excursion()),
-        _ => {}
-    }
-    None
+    let assumption = assumption_of(model, msg)?;
+    Some(suppose(model, assumption))
 }
 
 /// The what-if of a touched message or timer.
@@ -363,9 +382,7 @@ fn assumption_of(model: &Model, msg: &Msg) -> Option<Assumption> {
 
 /// The number of the beat on the screen, and of all beats of the what-if. `None` before the first one.
 pub fn what_if_progress(model: &Model) -> Option<(usize, usize)> {
-    let starts = &model.activity.get::<WhatIfState>()?.route.beat_starts;
-    let shown = model.reel.shot()?.beat.to;
-    Some((starts.partition_point(|start| *start < shown), starts.len()))
+    model.activity.what_if()?.progress(model)
 }
 
 /// The question that the what-if answers.

@@ -3,12 +3,10 @@
 //! If it changes a setting, the other run has the same faults and the old setting. Otherwise that run has no faults
 //! from the first assumption on.
 
-use super::WhatIfState;
 use super::route::{Route, settle};
 use super::variation::Variation;
 use crate::i18n::outcome::{self, Outcome, Run, RunReport, Setting, Tone};
 use crate::i18n::words::Words;
-use crate::model::Model;
 use crate::run::report::{Report, attributed};
 use kraftscope_core::history::History;
 use std::rc::Rc;
@@ -49,22 +47,18 @@ pub(super) fn compare(route: &Route, words: &Words<'_>) -> Comparison {
     Comparison { report: Rc::new(report), has_old_settings }
 }
 
-/// The result, once the what-if has played.
-pub(super) fn report(model: &Model) -> Option<Rc<Report>> {
-    let what_if = model.activity.get::<WhatIfState>()?;
-    model.shows_ending().then(|| Rc::clone(&what_if.comparison(model).report))
-}
-
-pub(super) fn reported_run(model: &Model, index: usize) -> Option<History> {
-    let what_if = model.activity.get::<WhatIfState>()?;
-    let Route { run, choices, plan, .. } = &what_if.route;
-    let Comparison { report, has_old_settings } = what_if.comparison(model);
-    if index + 1 == report.runs.len() {
-        Some(run.history.clone())
-    } else if *has_old_settings {
-        Some(choices.baseline(plan).ok()?.history)
-    } else {
-        Some(run.history.fork(report.runs[index].sheet.start.event))
+impl Comparison {
+    /// A copy of the run with this index in the report.
+    pub(super) fn run(&self, route: &Route, index: usize) -> Option<History> {
+        let Route { run, choices, plan, .. } = route;
+        let Comparison { report, has_old_settings } = self;
+        if index + 1 == report.runs.len() {
+            Some(run.history.clone())
+        } else if *has_old_settings {
+            Some(choices.baseline(plan).ok()?.history)
+        } else {
+            Some(run.history.fork(report.runs[index].sheet.start.event))
+        }
     }
 }
 

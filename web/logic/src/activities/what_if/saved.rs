@@ -1,7 +1,7 @@
 //! A what-if as it is stored: each assumption, and the stage on which it was chosen. A reload chooses them again.
 
 use super::assumption::{Assumption, Change};
-use super::{WhatIfState, assumption_of, start_what_if, what_if_offers};
+use super::{assumption_of, start_what_if, what_if_offers};
 use crate::model::saved::SavedStage;
 use crate::model::{ActMsg, Model};
 use serde::{Deserialize, Serialize};
@@ -32,7 +32,7 @@ enum Choice {
 
 /// The steps of the open what-if, if there is one, and then this choice.
 pub(super) fn steps_with(model: &Model, assumption: &Assumption) -> Vec<Step> {
-    let open = model.activity.get::<WhatIfState>();
+    let open = model.activity.what_if();
     let mut steps = open.map(|open| open.steps.clone()).unwrap_or_default();
     let stage = open.map(|_| model.save_stage());
     steps.extend(Choice::of(assumption, model).map(|choice| Step { stage, choice }));

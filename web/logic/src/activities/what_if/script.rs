@@ -4,7 +4,7 @@
 //! `until` lines, and an assumption waits for the event that it followed.
 
 use super::assumption::{Assumption, Change};
-use crate::model::activity::CardScript;
+use crate::activities::lesson::CardScript;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, StepId};

@@ -1,28 +1,34 @@
-//! What the model knows about an activity. It never knows which one is open.
+//! What every activity tells the model, and the steps of the player that it can replace.
 
-use super::{Hooks, Permissions};
+use super::Permissions;
 use crate::address::Place;
+use crate::i18n::Lang;
 use crate::i18n::caption::Caption;
-use crate::model::Model;
 use crate::model::experiment::Scope;
 use crate::model::navigation::Section;
 use crate::model::saved::SavedActivity;
+use crate::model::{ActMsg, Context, Model, Msg, PresentMsg, TimeMsg, experiment};
+use crate::run::playback;
+use crate::run::report::Report;
 use kraftscope_core::beats::Beat;
-use kraftscope_core::history::seal;
+use kraftscope_core::history::{History, seal};
 use kraftscope_core::id::NodeId;
+use kraftscope_core::world::action::Action;
 use kraftscope_grading::Task;
 use kraftscope_scenes::Hit;
 use kraftscope_tutorials::{Goal, Lesson, Syllabus};
 use kraftscope_words::Sign;
-use std::any::Any;
-use std::fmt;
+
 use std::rc::Rc;
 
 /// The properties that an activity adds to `kraftscope.at()`.
 pub type Status = Vec<(&'static str, serde_json::Value)>;
 
 /// The state of something that the user does on the stage. The defaults describe the sandbox.
-pub trait Activity: Any {
+///
+/// A method with `&self` may read the whole model. One with `&mut self` changes the activity and its [`Context`], and
+/// requests the rest.
+pub trait Activity {
     /// What the user may do now.
     fn permissions(&self, model: &Model) -> Permissions<'_> {
         Permissions::usual(model)
@@ -31,11 +37,6 @@ pub trait Activity: Any {
     /// How the page shows it.
     fn profile(&self) -> Profile<'_> {
         Profile::default()
-    }
-
-    /// The steps of the player that it replaces.
-    fn hooks(&self) -> Hooks {
-        Hooks::USUAL
     }
 
     /// The kind of experiment that the user can make in it now. Without one, playback has no stops.
@@ -85,24 +86,76 @@ pub trait Activity: Any {
     fn causes(&self, _: &Model) -> Vec<Hit> {
         Vec::new()
     }
+
+    /// The assets that it needs in a language.
+    fn files(&self, _: Lang) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// The text to share.
+    fn text(&self, model: &Model) -> String {
+        model.run_text()
+    }
+
+    /// The result, if one is on the screen.
+    fn report(&self, model: &Model) -> Option<Rc<Report>> {
+        experiment::report(model)
+    }
+
+    /// A copy of the run with this index in that result. Its cursor can be anywhere.
+    fn reported_run(&self, model: &Model, _: usize) -> Option<History> {
+        Some(model.session.history().clone())
+    }
+
+    /// Sees a message before the model refuses or applies it.
+    fn intercept(&mut self, _: &mut Context, _: &Msg) -> Handled {
+        Handled::No
+    }
+
+    /// Handles the playback controls.
+    fn on_time(&mut self, cx: &mut Context, msg: TimeMsg) {
+        cx.request_effects(|model| model.on_time(msg));
+    }
+
+    /// Handles a message that changes the run.
+    fn on_act(&mut self, cx: &mut Context, msg: ActMsg) {
+        cx.request_effects(|model| model.on_act(msg));
+    }
+
+    /// Handles the speaker's remote.
+    fn on_present(&mut self, cx: &mut Context, msg: PresentMsg) {
+        cx.request_effects(|model| model.on_present(msg));
+    }
+
+    /// Performs actions on the cluster.
+    fn act(&mut self, cx: &mut Context, actions: Vec<Action>) {
+        cx.request(move |model| model.act_on_run(&actions));
+    }
+
+    /// Reacts to what has happened to playback.
+    fn on_report(&mut self, _: &mut Context, _: playback::Report) {}
+
+    /// Runs when a run has loaded, or else has failed to.
+    fn on_loaded(&mut self, cx: &mut Context, is_loaded: bool) {
+        cx.request(move |model| model.on_loaded(is_loaded));
+    }
+
+    /// Continues `Job::Stage` for this many events. Returns the percentage, unless it is done.
+    fn prepare(&mut self, _: &mut Context, _: u64) -> Option<u32> {
+        None
+    }
+
+    /// Reloads its text after a change of language.
+    fn translate(&mut self, _: &mut Context) {}
 }
 
-/// `Debug` is not a supertrait, because the page would then link it for every type of the simulator.
-impl fmt::Debug for dyn Activity {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Activity")
-    }
-}
-
-impl dyn Activity {
-    /// The state, if it has this type.
-    pub fn get<A: Activity>(&self) -> Option<&A> {
-        (self as &dyn Any).downcast_ref()
-    }
-
-    pub fn get_mut<A: Activity>(&mut self) -> Option<&mut A> {
-        (self as &mut dyn Any).downcast_mut()
-    }
+/// Whether an activity has dealt with a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Handled {
+    /// The model does nothing more with it.
+    Yes,
+    /// The model goes on with it as usual.
+    No,
 }
 
 /// Work in an activity, such as the moves in a challenge.

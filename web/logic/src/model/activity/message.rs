@@ -1,18 +1,30 @@
 //! Carries the messages that activities define.
 
+use crate::activities::answer_story::OpenStory;
+use crate::activities::challenge::ChallengeMsg;
+use crate::activities::challenge::task::TaskMsg;
+use crate::activities::claim::ClaimMsg;
+use crate::activities::compare::CompareMsg;
+use crate::activities::compare::ShowBeside;
+use crate::activities::drawn::DrawnMsg;
+use crate::activities::exercise::ExerciseMsg;
+use crate::activities::lesson::LessonMsg;
+use crate::activities::lesson::passage::OpenPassage;
+use crate::activities::live::LiveMsg;
+use crate::activities::open::OpenMsg;
+use crate::activities::present::plan::PlanMsg;
+use crate::activities::restore::RestoreMsg;
+use crate::activities::visit::Visit;
+use crate::activities::what_if::WhatIfMsg;
 use crate::address::Place;
 use crate::model::saved::SavedPlace;
 use crate::model::{Effect, Model, Msg};
-use std::any::Any;
-use std::fmt::{self, Debug};
 use std::rc::Rc;
 
 /// A message that brings its own handler.
-pub trait ActivityMsg: ErasedMsg {
+pub trait ActivityMsg {
     /// Applies the message, and returns the effects for the browser to perform.
-    fn apply(self, model: &mut Model) -> Vec<Effect>
-    where
-        Self: Sized;
+    fn apply(self, model: &mut Model) -> Vec<Effect>;
 
     /// What it means to the activity that is open.
     fn intent(&self) -> Intent<'_> {
@@ -40,44 +52,58 @@ pub enum Intent<'a> {
     Stay,
 }
 
-/// Lets [`Msg`] apply and compare a message without knowing its type.
-pub trait ErasedMsg: Any {
-    /// Applies a copy of the message.
-    fn dispatch(&self, model: &mut Model) -> Vec<Effect>;
-    /// Whether `other` is the same message.
-    fn equals(&self, other: &dyn Any) -> bool;
-    /// Prints the message for a native test. In a browser it prints nothing, which keeps `Debug` out of the module.
-    fn print(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
+/// Defines the enum, and passes each method on to the message in it.
+macro_rules! envelope {
+    ($($variant:ident($msg:ty),)*) => {
+        /// The message of any activity.
+        #[derive(Clone, Debug, PartialEq)]
+        pub enum Envelope {
+            $($variant($msg),)*
+        }
+
+        impl ActivityMsg for Envelope {
+            fn apply(self, model: &mut Model) -> Vec<Effect> {
+                match self {
+                    $(Envelope::$variant(msg) => msg.apply(model),)*
+                }
+            }
+
+            fn intent(&self) -> Intent<'_> {
+                match self {
+                    $(Envelope::$variant(msg) => msg.intent(),)*
+                }
+            }
+
+            fn waits_for_job(&self, model: &Model) -> bool {
+                match self {
+                    $(Envelope::$variant(msg) => msg.waits_for_job(model),)*
+                }
+            }
+        }
+
+        $(impl From<$msg> for Msg {
+            fn from(msg: $msg) -> Msg {
+                Msg::Activity(Rc::new(Envelope::$variant(msg)))
+            }
+        })*
+    };
 }
 
-impl<M: ActivityMsg + Clone + Debug + PartialEq> ErasedMsg for M {
-    fn dispatch(&self, model: &mut Model) -> Vec<Effect> {
-        self.clone().apply(model)
-    }
-
-    fn equals(&self, other: &dyn Any) -> bool {
-        other.downcast_ref() == Some(self)
-    }
-
-    fn print(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if cfg!(target_arch = "wasm32") { Ok(()) } else { self.fmt(f) }
-    }
-}
-
-impl Debug for dyn ActivityMsg {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.print(f)
-    }
-}
-
-impl PartialEq for dyn ActivityMsg {
-    fn eq(&self, other: &Self) -> bool {
-        self.equals(other)
-    }
-}
-
-impl<M: ActivityMsg> From<M> for Msg {
-    fn from(msg: M) -> Msg {
-        Msg::Activity(Rc::new(msg))
-    }
+envelope! {
+    Open(OpenMsg),
+    Restore(RestoreMsg),
+    Plan(PlanMsg),
+    Live(LiveMsg),
+    Lesson(LessonMsg),
+    Passage(OpenPassage),
+    Challenge(ChallengeMsg),
+    Task(TaskMsg),
+    Claim(ClaimMsg),
+    Drawn(DrawnMsg),
+    Exercise(ExerciseMsg),
+    Compare(CompareMsg),
+    Beside(ShowBeside),
+    WhatIf(WhatIfMsg),
+    AnswerStory(OpenStory),
+    Visit(Visit),
 }

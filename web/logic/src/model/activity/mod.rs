@@ -6,19 +6,20 @@
 //! Invariant: the stack holds at most one guided activity, apart from an excursion at its top, and never two
 //! comparisons in a row, so its depth is at most five.
 //!
-//! The model knows an activity through the trait [`Activity`]: its `permissions` say what the user may do, its
-//! `profile` how the shell shows it, and its `hooks` which steps of the player it replaces. Code that shows or stores
-//! an activity's state gets that with `model.activity.get::<State>()`. Other code reads the permissions or the
-//! profile.
+//! The model knows an activity through the trait [`Activity`]: its `permissions` say what the user may do, and its
+//! `profile` how the shell shows it. Code that shows an activity's state matches the [`OpenActivity`]. Other code reads
+//! the permissions or the profile.
 
 mod contract;
-mod hooks;
+mod drive;
 mod message;
+mod open;
 mod permissions;
 
-pub use contract::{Activity, Attempt, Profile, Rank, Sandbox, Status};
-pub use hooks::{CardScript, Hooks};
-pub use message::{ActivityMsg, ErasedMsg, Intent};
+pub use contract::{Activity, Attempt, Handled, Profile, Rank, Sandbox, Status};
+pub(super) use drive::Request;
+pub use message::{ActivityMsg, Envelope, Intent};
+pub use open::OpenActivity;
 pub use permissions::{Act, Explain, Permissions, Seek};
 
 use super::Model;
@@ -27,41 +28,16 @@ use super::stage::Stage;
 use crate::run::playback::Report;
 use crate::run::session::Session;
 use std::mem;
-use std::ops::{Deref, DerefMut};
 
 /// The id of the primary button of a card.
 pub const MAIN_BUTTON: &str = "lesson-main";
 /// The id of a card's heading, which gets the focus when the card opens.
 pub const CARD_HEADING: &str = "card-heading";
 
-/// The open activity. Other crates can use and change its state, but only this module can replace it.
-#[derive(Debug)]
-pub struct OpenActivity(Box<dyn Activity>);
-
-impl OpenActivity {
-    pub(super) fn sandbox() -> OpenActivity {
-        OpenActivity(Box::new(Sandbox))
-    }
-}
-
-impl Deref for OpenActivity {
-    type Target = dyn Activity;
-
-    fn deref(&self) -> &Self::Target {
-        &*self.0
-    }
-}
-
-impl DerefMut for OpenActivity {
-    fn deref_mut(&mut self) -> &mut Self::Target {
-        &mut *self.0
-    }
-}
-
 /// An activity and its stage. It resumes exactly as it was when the user leaves the frame above it.
 #[derive(Debug)]
 pub(super) struct Frame {
-    activity: Box<dyn Activity>,
+    activity: OpenActivity,
     stage: Stage,
     /// What a reload restores.
     pub(super) saved: SavedFrame,
@@ -104,8 +80,8 @@ impl Model {
     }
 
     /// The open activity, and then those beneath it.
-    pub fn stack(&self) -> impl Iterator<Item = &dyn Activity> {
-        std::iter::once(&*self.activity).chain(self.suspended.iter().rev().map(|below| &*below.activity))
+    pub fn stack(&self) -> impl Iterator<Item = &OpenActivity> {
+        std::iter::once(&self.activity).chain(self.suspended.iter().rev().map(|below| &below.activity))
     }
 
     /// The stage of the user's own run.
@@ -114,7 +90,8 @@ impl Model {
     }
 
     /// Starts an activity on this run. It suspends the frames that its rank does not replace.
-    pub fn enter(&mut self, activity: impl Activity, session: Session) {
+    pub fn enter(&mut self, activity: impl Into<OpenActivity>, session: Session) {
+        let activity = activity.into();
         let Profile { rank, is_narrated, sidebar, .. } = activity.profile();
         self.forget_welcome();
         while self.is_replaced_by(rank) {
@@ -131,7 +108,7 @@ impl Model {
             stage.sequence_view.is_open = self.sequence_view.is_open;
             stage.sequence_view.hides_values = self.sequence_view.is_open && self.sequence_view.hides_values;
         }
-        let below = self.swap_frame(Frame { activity: Box::new(activity), stage, saved });
+        let below = self.swap_frame(Frame { activity, stage, saved });
         self.suspended.push(below);
         if self.is_guided() {
             self.suspended_card = None;
@@ -201,7 +178,7 @@ impl Model {
     /// Opens a frame, and returns the one that was open.
     fn swap_frame(&mut self, mut frame: Frame) -> Frame {
         frame.stage.succeed(&mut self.stage);
-        mem::swap(&mut self.activity.0, &mut frame.activity);
+        mem::swap(&mut self.activity, &mut frame.activity);
         mem::swap(&mut self.stage, &mut frame.stage);
         frame
     }
@@ -218,15 +195,9 @@ impl Model {
         Some(&self.suspended.last()?.stage.session)
     }
 
-    /// Gives the user's own run another activity than the sandbox.
-    pub fn replace_sandbox(&mut self, activity: impl Activity) {
-        let bottom = self.suspended.first_mut().map_or(&mut self.activity.0, |bottom| &mut bottom.activity);
-        *bottom = Box::new(activity);
-    }
-
     /// The activity of the user's own run.
-    pub fn bottom_mut(&mut self) -> &mut dyn Activity {
-        self.suspended.first_mut().map_or(&mut *self.activity, |bottom| &mut *bottom.activity)
+    pub(crate) fn bottom_mut(&mut self) -> &mut OpenActivity {
+        self.suspended.first_mut().map_or(&mut self.activity, |bottom| &mut bottom.activity)
     }
 
     /// The text of the run that *Sandbox* leads to, and its scene if the run is on the stage.

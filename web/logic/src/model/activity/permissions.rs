@@ -1,7 +1,7 @@
 //! What an activity lets the user do. The model enforces it, and the views offer nothing else.
 
 use super::Intent;
-use crate::model::{Model, Msg, Notice, PageMsg, TimeMsg};
+use crate::model::{ActivityMsg, Model, Msg, Notice, PageMsg, TimeMsg};
 use kraftscope_core::beats::Position;
 use kraftscope_scenes::sequence::Horizon;
 use kraftscope_tutorials::{Beginning, Challenge};

@@ -9,7 +9,7 @@ mod story;
 pub(super) use narration::UNEVENTFUL_SPAN;
 pub use story::find_beat;
 
-use super::{Model, StepSize};
+use super::{Context, Model, StepSize};
 use crate::i18n::caption::{Caption, Phrase};
 use crate::i18n::{actions, overrides};
 use crate::model::experiment;
@@ -31,11 +31,6 @@ const MAX_SKIPPED_BEATS: u32 = 200;
 const DRAWINGS_PER_WAIT: f64 = 16.0;
 
 impl Model {
-    /// The scene that is drawn.
-    pub const fn subject(&self) -> Subject {
-        self.stage.reel.subject
-    }
-
     /// The caption of the beat or the row on the screen.
     pub fn caption(&self) -> Option<Caption> {
         if let Some(caption) = self.row_caption() {
@@ -105,15 +100,6 @@ impl Model {
         of_excursion.or(self.profile().hidden).cloned().unwrap_or_default()
     }
 
-    /// Shows another scene at the same cursor.
-    pub fn show_scene(&mut self, subject: Subject) {
-        if subject != self.reel.subject {
-            self.zoomed = [self.reel.subject, subject].contains(&Subject::Cluster);
-            self.reel.subject = subject;
-            self.stage.reel.clear(&mut self.stage.playback);
-        }
-    }
-
     /// Shows the logs of a run that starts from a drawing, unless a close-up is open. Returns whether it is such a run.
     pub(super) fn show_drawn_logs(&mut self) -> bool {
         let is_drawn = self.session.drawn_start().is_some();
@@ -122,25 +108,6 @@ impl Model {
             self.zoomed = false;
         }
         is_drawn
-    }
-
-    /// Shows the scene with this name, or returns an error message.
-    pub fn show_named_scene(&mut self, name: &str) -> Result<(), String> {
-        let (is_sequence, scene) = super::sequence::split_view_name(name);
-        self.show_scene(self.scene_named(scene)?);
-        self.sequence_view.is_open = is_sequence;
-        Ok(())
-    }
-
-    pub(super) fn scene_named(&self, name: &str) -> Result<Subject, String> {
-        let names = self.session.names();
-        let view = self.session.view();
-        let subject = Subject::parse(name, &names)?;
-        // A run that is still loading has no partitions yet.
-        if self.job.is_none() && !subject.exists(&view) {
-            return Err(self.words(|words| words.tell("picker.unknown", &[("name", name.to_owned())])));
-        }
-        Ok(subject)
     }
 
     /// The close-up of `target`, if it has one.
@@ -182,10 +149,6 @@ impl Model {
         self.zoomed = false;
     }
 
-    pub fn position(&self) -> Position {
-        Position { event: self.session.event(), time: self.player.time().max(self.session.now()) }
-    }
-
     fn position_of(&self, event: StepId) -> Position {
         Position { event, time: self.session.history().time_of(event).unwrap_or_default() }
     }
@@ -216,7 +179,7 @@ impl Model {
         };
         let before = self.session.event();
         let part = part_of_beat(&self.reel);
-        let changed = match self.stage.reel.advance(&mut self.stage.session, wall, &go_on) {
+        let changed = match self.context.stage.reel.advance(&mut self.context.stage.session, wall, &go_on) {
             Some(time) => {
                 self.player.jump(time);
                 let has_news = if part.is_some() {
@@ -253,8 +216,8 @@ impl Model {
             self.playback.end_step();
             if let Some(until) = stretch.until.filter(|until| until.event > self.session.event()) {
                 self.session.seek(until.event);
-                self.stage.player.jump(self.stage.session.now());
-                self.stage.reel.extend(&self.stage.session);
+                self.context.stage.player.jump(self.context.stage.session.now());
+                self.context.stage.reel.extend(&self.context.stage.session);
             }
             self.watched();
         }
@@ -269,7 +232,7 @@ impl Model {
         while next == Next::Started && self.reel.shot().is_some_and(|shot| self.omits(&shot.beat)) {
             let is_stepping = self.playback.is_stepping();
             self.finish_beat();
-            self.stage.reel.clear(&mut self.stage.playback);
+            self.context.stage.reel.clear(&mut self.context.stage.playback);
             if is_stepping {
                 self.playback.insert_step();
             }
@@ -283,7 +246,7 @@ impl Model {
 
     fn find_beat(&mut self, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
         if self.session.skip_preparation() {
-            self.stage.player.jump(self.stage.session.now());
+            self.context.stage.player.jump(self.context.stage.session.now());
         }
         if self.maybe_start_loss() {
             return Next::Started;
@@ -294,12 +257,12 @@ impl Model {
         }
         self.find_key_records();
         if !experiment::look_ahead(self, go_on) {
-            self.stage.reel.begin_search(&self.stage.session);
+            self.context.stage.reel.begin_search(&self.context.stage.session);
             return Next::Searching;
         }
         self.reel.finds_deadlines = experiment::may_stop_for_choice(self);
-        let next = self.stage.reel.next(
-            &self.stage.session,
+        let next = self.context.stage.reel.next(
+            &self.context.stage.session,
             self.position().time,
             self.beat_finder(),
             stretch,
@@ -310,7 +273,7 @@ impl Model {
 
     /// Finishes the current beat's animation immediately.
     pub fn finish_beat(&mut self) {
-        if let Some(time) = self.stage.reel.finish(&mut self.stage.session) {
+        if let Some(time) = self.context.stage.reel.finish(&mut self.context.stage.session) {
             self.player.jump(time);
             self.playback.jump();
         }
@@ -381,8 +344,8 @@ impl Model {
         }
         self.show_before(Position::of(self.session.history()));
         self.session.seek(end);
-        self.stage.player.jump(self.position().time);
-        self.stage.reel.extend(&self.stage.session);
+        self.context.stage.player.jump(self.position().time);
+        self.context.stage.reel.extend(&self.context.stage.session);
     }
 
     /// Shows the last frame of the step or the beat before `until`.
@@ -402,9 +365,9 @@ impl Model {
         let workload = self.stretch().workload;
         let finder = self.beat_finder();
         let leaves_loss = self.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Loss);
-        let time = self.stage.reel.show_before(
-            &mut self.stage.session,
-            &mut self.stage.playback,
+        let time = self.context.stage.reel.show_before(
+            &mut self.context.stage.session,
+            &mut self.context.stage.playback,
             until,
             floor,
             finder,
@@ -413,8 +376,47 @@ impl Model {
         self.player.jump(time);
         // A search of the past finds only the cause.
         if !leaves_loss && self.maybe_start_loss() {
-            self.stage.reel.finish(&mut self.stage.session);
+            self.context.stage.reel.finish(&mut self.context.stage.session);
         }
+    }
+}
+
+impl Context {
+    /// The scene that is drawn.
+    pub const fn subject(&self) -> Subject {
+        self.stage.reel.subject
+    }
+
+    /// Shows another scene at the same cursor.
+    pub fn show_scene(&mut self, subject: Subject) {
+        if subject != self.reel.subject {
+            self.zoomed = [self.reel.subject, subject].contains(&Subject::Cluster);
+            self.reel.subject = subject;
+            self.stage.reel.clear(&mut self.stage.playback);
+        }
+    }
+
+    /// Shows the scene with this name, or returns an error message.
+    pub fn show_named_scene(&mut self, name: &str) -> Result<(), String> {
+        let (is_sequence, scene) = super::sequence::split_view_name(name);
+        self.show_scene(self.scene_named(scene)?);
+        self.sequence_view.is_open = is_sequence;
+        Ok(())
+    }
+
+    pub(super) fn scene_named(&self, name: &str) -> Result<Subject, String> {
+        let names = self.session.names();
+        let view = self.session.view();
+        let subject = Subject::parse(name, &names)?;
+        // A run that is still loading has no partitions yet.
+        if self.job.is_none() && !subject.exists(&view) {
+            return Err(self.words(|words| words.tell("picker.unknown", &[("name", name.to_owned())])));
+        }
+        Ok(subject)
+    }
+
+    pub fn position(&self) -> Position {
+        Position { event: self.session.event(), time: self.player.time().max(self.session.now()) }
     }
 }
 

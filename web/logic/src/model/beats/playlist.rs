@@ -1,6 +1,6 @@
 //! Plays the reel's [`Playlist`]: forwards, backwards, and again after a change of view.
 
-use crate::model::Model;
+use crate::model::{Context, Model};
 use crate::run::playback::Report;
 use crate::run::reel::playlist::{Content, Playlist, Script, Step};
 use crate::run::reel::{Next, Timing};
@@ -8,68 +8,15 @@ use kraftscope_core::beats::{Beat, Position};
 use std::rc::Rc;
 
 impl Model {
-    /// The playlist, if it applies to what is on the stage.
-    pub fn playlist(&self) -> Option<&Playlist> {
-        let playlist = self.reel.playlist.as_ref()?;
-        playlist.script.as_ref().is_none_or(|script| self.shows_script(script)).then_some(playlist)
-    }
-
-    fn shows_script(&self, script: &Script) -> bool {
-        let is_attempt = script.precedes_attempt && self.playback.end().is_none();
-        !is_attempt
-            && self.followed.is_none()
-            && self.subject() == script.subject
-            && script.interventions.starts_with(self.session.interventions())
-    }
-
-    /// The end of what is on the screen.
-    pub fn shown_position(&self) -> Position {
-        self.reel.shot().map_or_else(|| self.position(), |shot| shot.beat.to)
-    }
-
-    /// The index of the latest step that has begun.
-    pub fn step_index(&self) -> Option<usize> {
-        let shown = self.shown_position();
-        self.playlist()?.played().iter().rposition(|step| step.has_begun(shown))
-    }
-
     /// That step.
     pub fn current_step(&self) -> Option<&Step> {
         self.playlist()?.steps.get(self.step_index()?)
-    }
-
-    /// Shows the last frame of the step with this index, if there is one.
-    pub fn show_step(&mut self, index: usize) {
-        let Some(step) = self.playlist().and_then(|playlist| playlist.played().get(index)) else { return };
-        let Content::Beat { beat, .. } = &step.content else { return self.show_still(step.end()) };
-        let time = beat.to.time;
-        self.show_last_of(index + 1);
-        self.fold_shot();
-        self.session.wait(time);
-    }
-
-    /// Goes to a position, without a beat.
-    pub fn show_still(&mut self, at: Position) {
-        self.session.seek(at.event);
-        self.session.wait(at.time);
-        self.follow();
-    }
-
-    /// The beat on which the playlist rests.
-    pub fn key_beat(&self) -> Option<&Beat> {
-        let playlist = self.playlist()?;
-        playlist.steps.get(playlist.key?)?.beat()
     }
 
     /// Whether playback has finished, and the cursor is still at the key beat.
     pub fn rests_on_key_beat(&self) -> bool {
         self.playback.end().is_none()
             && self.key_beat().is_some_and(|key| key.to.event == self.session.event())
-    }
-
-    /// Whether the key beat is on the screen.
-    pub fn shows_key_beat(&self) -> bool {
-        self.reel.shot().is_some_and(|shot| self.key_beat() == Some(&shot.beat))
     }
 
     /// The steps that playback has yet to show. `None` if the reel has to find the next beat instead.
@@ -95,7 +42,7 @@ impl Model {
         match next {
             Some(Content::Beat { beat, .. }) => {
                 let timing = Timing { is_caption_last: false, ..Timing::of(&beat) };
-                self.stage.reel.start_known(&mut self.stage.session, *beat);
+                self.context.stage.reel.start_known(&mut self.context.stage.session, *beat);
                 self.reel.timing = has_captions_first.then_some(timing);
                 self.fold_shot();
             }
@@ -134,29 +81,9 @@ impl Model {
             return false;
         }
         let is_earlier = |step: &&Step| step.beat().map_or(step.end(), |beat| beat.from) < until;
-        self.show_last_of(playlist.played().iter().take_while(is_earlier).count());
+        let count = playlist.played().iter().take_while(is_earlier).count();
+        self.show_last_of(count);
         true
-    }
-
-    /// Shows the last of the first `count` steps, or else the playlist's start.
-    fn show_last_of(&mut self, count: usize) {
-        let Some(playlist) = self.playlist() else { return };
-        let steps = &playlist.steps[..count];
-        if let Some(&Step { content: Content::Still(at), .. }) = steps.last() {
-            return self.show_still(at);
-        }
-        let beats = steps.iter().filter_map(Step::beat).cloned().map(Rc::new).collect();
-        let floor = Some(playlist.start);
-        let time = self.stage.reel.show_last(&mut self.stage.session, &mut self.stage.playback, beats, floor);
-        self.player.jump(time);
-    }
-
-    /// Tells the reel if the beat that it has just put on the screen is a folded step.
-    pub(super) fn fold_shot(&mut self) {
-        let step = self.reel.shot().and_then(|shot| self.playlist()?.step_of(&shot.beat));
-        if let Some(&Step { content: Content::Beat { last_start: Some(last_start), .. }, .. }) = step {
-            self.stage.reel.fold(&mut self.stage.session, last_start);
-        }
     }
 
     /// Shows the step that ends at the cursor again. Returns whether that makes a search unnecessary.
@@ -180,5 +107,81 @@ impl Model {
         self.show_before(step.end());
         self.announce(Report::Recalled);
         true
+    }
+}
+
+impl Context {
+    /// The playlist, if it applies to what is on the stage.
+    pub fn playlist(&self) -> Option<&Playlist> {
+        let playlist = self.reel.playlist.as_ref()?;
+        playlist.script.as_ref().is_none_or(|script| self.shows_script(script)).then_some(playlist)
+    }
+
+    fn shows_script(&self, script: &Script) -> bool {
+        let is_attempt = script.precedes_attempt && self.playback.end().is_none();
+        !is_attempt
+            && self.followed.is_none()
+            && self.subject() == script.subject
+            && script.interventions.starts_with(self.session.interventions())
+    }
+
+    /// The end of what is on the screen.
+    pub fn shown_position(&self) -> Position {
+        self.reel.shot().map_or_else(|| self.position(), |shot| shot.beat.to)
+    }
+
+    /// The index of the latest step that has begun.
+    pub fn step_index(&self) -> Option<usize> {
+        let shown = self.shown_position();
+        self.playlist()?.played().iter().rposition(|step| step.has_begun(shown))
+    }
+
+    /// Shows the last frame of the step with this index, if there is one.
+    pub fn show_step(&mut self, index: usize) {
+        let Some(step) = self.playlist().and_then(|playlist| playlist.played().get(index)) else { return };
+        let Content::Beat { beat, .. } = &step.content else { return self.show_still(step.end()) };
+        let time = beat.to.time;
+        self.show_last_of(index + 1);
+        self.fold_shot();
+        self.session.wait(time);
+    }
+
+    /// Goes to a position, without a beat.
+    pub fn show_still(&mut self, at: Position) {
+        self.session.seek(at.event);
+        self.session.wait(at.time);
+        self.follow();
+    }
+
+    /// The beat on which the playlist rests.
+    pub fn key_beat(&self) -> Option<&Beat> {
+        let playlist = self.playlist()?;
+        playlist.steps.get(playlist.key?)?.beat()
+    }
+
+    /// Whether the key beat is on the screen.
+    pub fn shows_key_beat(&self) -> bool {
+        self.reel.shot().is_some_and(|shot| self.key_beat() == Some(&shot.beat))
+    }
+
+    /// Shows the last of the first `count` steps, or else the playlist's start.
+    fn show_last_of(&mut self, count: usize) {
+        let Some(playlist) = self.playlist() else { return };
+        let steps = &playlist.steps[..count];
+        if let Some(&Step { content: Content::Still(at), .. }) = steps.last() {
+            return self.show_still(at);
+        }
+        let beats = steps.iter().filter_map(Step::beat).cloned().map(Rc::new).collect();
+        let floor = Some(playlist.start);
+        let time = self.stage.reel.show_last(&mut self.stage.session, &mut self.stage.playback, beats, floor);
+        self.player.jump(time);
+    }
+
+    /// Tells the reel if the beat that it has just put on the screen is a folded step.
+    pub(super) fn fold_shot(&mut self) {
+        let step = self.reel.shot().and_then(|shot| self.playlist()?.step_of(&shot.beat));
+        if let Some(&Step { content: Content::Beat { last_start: Some(last_start), .. }, .. }) = step {
+            self.stage.reel.fold(&mut self.stage.session, last_start);
+        }
     }
 }

@@ -64,7 +64,7 @@ impl Model {
         let records = self.session.key_records();
         let found = || story::find_beat(&saved.search, self.session.history(), self.subject(), records);
         let Some(beat) = prepared.or_else(found) else { return false };
-        self.stage.reel.start_known(&mut self.stage.session, beat);
+        self.context.stage.reel.start_known(&mut self.context.stage.session, beat);
         self.fold_shot();
         true
     }
@@ -138,13 +138,13 @@ impl Model {
             && (!is_exact || shot.beat.to.event == self.session.event())
         {
             let from = shot.beat.from;
-            self.stage.reel.show_past(&mut self.stage.playback, shot);
+            self.context.stage.reel.show_past(&mut self.context.stage.playback, shot);
             self.reel.record_search((from, finder, stretch));
         }
         self.announce(Report::Recalled);
-        if is_exact && let Some(shot) = self.stage.reel.shot() {
+        if is_exact && let Some(shot) = self.context.stage.reel.shot() {
             // A run's text lacks the time that playback has added since its last event.
-            self.stage.player.jump(shot.beat.to.time.max(self.stage.session.now()));
+            self.context.stage.player.jump(shot.beat.to.time.max(self.context.stage.session.now()));
         }
         true
     }

@@ -67,7 +67,7 @@ impl Model {
         let mode = self.session.genesis().mode;
         let loss = self.passage(cause).and_then(|it| story::loss_after(mode, self.subject(), cause, &it));
         let Some(loss) = loss else { return false };
-        self.stage.reel.start_known(&mut self.stage.session, loss);
+        self.context.stage.reel.start_known(&mut self.context.stage.session, loss);
         true
     }
 

@@ -5,7 +5,7 @@ pub mod homework;
 pub mod record;
 
 use crate::i18n::Lang;
-use crate::model::Model;
+use crate::model::{Context, Model};
 use kraftscope_tutorials::{Chapter, Group, Term, course, read_challenges, read_glossary};
 
 /// The storage key of the progress in lessons and challenges.
@@ -116,12 +116,6 @@ impl Model {
         first(State::Begun).or_else(|| first(State::New))
     }
 
-    /// The challenges, once their text is loaded.
-    pub fn challenges(&self) -> Vec<Group> {
-        let text = self.assets.text(&challenges_file(self.lang));
-        text.and_then(|text| read_challenges(&text).ok()).unwrap_or_default()
-    }
-
     /// The user's progress in the lesson or challenge with this name.
     pub fn state_of(&self, name: &str) -> State {
         let record = self.record(name);
@@ -150,12 +144,6 @@ impl Model {
         self.merge_records(&updated_record(&record, old, old));
     }
 
-    /// The glossary in the page's language, once it is loaded.
-    pub fn terms(&self) -> Vec<Term> {
-        let text = self.assets.text(&glossary_file(self.lang));
-        text.and_then(|text| read_glossary(&text).ok()).unwrap_or_default()
-    }
-
     /// The option chosen on each card of a lesson, as far as its stored progress has any.
     pub fn stored_answers(&self, chapter: &Chapter) -> Vec<Option<usize>> {
         let line = self.record(chapter.name);
@@ -165,6 +153,20 @@ impl Model {
     /// The stored progress in the lesson or challenge with this name.
     pub fn record(&self, name: &str) -> Option<&str> {
         self.coursework.records.iter().map(String::as_str).find(|record| name_of(record) == name)
+    }
+}
+
+impl Context {
+    /// The challenges, once their text is loaded.
+    pub fn challenges(&self) -> Vec<Group> {
+        let text = self.assets.text(&challenges_file(self.lang));
+        text.and_then(|text| read_challenges(&text).ok()).unwrap_or_default()
+    }
+
+    /// The glossary in the page's language, once it is loaded.
+    pub fn terms(&self) -> Vec<Term> {
+        let text = self.assets.text(&glossary_file(self.lang));
+        text.and_then(|text| read_glossary(&text).ok()).unwrap_or_default()
     }
 }
 

@@ -25,11 +25,13 @@ pub(super) fn maybe_arrive(model: &mut Model) -> Option<Next> {
     // A beat can collect retries for many seconds.
     if beat.main().any(|part| part.at.event < rest.at.event) {
         let stretch = Stretch { until: Some(rest.previous), ..model.stretch() };
-        let next =
-            model
-                .stage
-                .reel
-                .next(&model.stage.session, beat.from.time, model.beat_finder(), stretch, || true);
+        let next = model.context.stage.reel.next(
+            &model.context.stage.session,
+            beat.from.time,
+            model.beat_finder(),
+            stretch,
+            || true,
+        );
         if next == Next::Started {
             return Some(next);
         }
@@ -46,7 +48,7 @@ pub(super) fn maybe_arrive(model: &mut Model) -> Option<Next> {
     model.finish_beat();
     if model.player.has_stops {
         model.follow();
-        model.stage.playback.stop(model.position());
+        model.context.stage.playback.stop(model.position());
     } else {
         model.reel.prolong(RESULT_HOLD_MS);
     }
@@ -94,9 +96,9 @@ pub(in crate::model) fn maybe_show_short_lapse(model: &mut Model, from: Position
     if !is_worth_playing(model, &lapse) {
         return false;
     }
-    let time = model.stage.reel.show_last(
-        &mut model.stage.session,
-        &mut model.stage.playback,
+    let time = model.context.stage.reel.show_last(
+        &mut model.context.stage.session,
+        &mut model.context.stage.playback,
         vec![Rc::new(lapse)],
         None,
     );

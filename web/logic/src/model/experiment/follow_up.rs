@@ -120,7 +120,7 @@ pub(super) fn has_follow_up(model: &Model) -> bool {
 /// The first screen has no beat for the end of its steady writes, and goes straight on to the failover.
 pub(in crate::model) fn skip_follow_up(model: &mut Model) {
     if has_follow_up(model) && model.session.end_time() <= model.position().time {
-        model.stage.session.seek(model.stage.session.end());
+        model.context.stage.session.seek(model.context.stage.session.end());
     }
 }
 

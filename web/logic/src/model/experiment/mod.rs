@@ -153,7 +153,7 @@ pub(super) fn on_move(model: &mut Model, before: Position) {
         && prompt::wire_prompt(model).is_some()
         && !forecast::is_task_finishing(model)
     {
-        model.stage.playback.stop(model.position());
+        model.context.stage.playback.stop(model.position());
         pause_after_move(model);
     }
 }
@@ -254,7 +254,7 @@ pub(super) fn return_to_last_stop(model: &mut Model) {
     model.dismiss_notice();
     let position = model.position();
     model.experiment.wants_form = None;
-    model.stage.experiment.stops.on_return(position, model.stage.session.past());
+    model.context.stage.experiment.stops.on_return(position, model.context.stage.session.past());
     model.playback.return_to_stop(position);
 }
 
@@ -280,5 +280,10 @@ fn hurry_to_goal(model: &mut Model) {
 }
 
 fn show_stop(model: &mut Model, choice: Choice) {
-    model.stage.experiment.stops.on_stop(Stop::new(model.position(), choice), model.stage.session.past());
+    model
+        .context
+        .stage
+        .experiment
+        .stops
+        .on_stop(Stop::new(model.position(), choice), model.context.stage.session.past());
 }

@@ -63,7 +63,7 @@ impl Model {
             ..Experiment::default()
         };
         if shows_loss && self.maybe_start_loss() {
-            self.stage.reel.finish(&mut self.stage.session);
+            self.context.stage.reel.finish(&mut self.context.stage.session);
         }
         // A run's text lacks the time that playback has added since its last event.
         if let Some(at) = self.experiment.stops.reached(past).map(|stop| stop.at())

@@ -13,7 +13,7 @@ pub use stage::SavedStage;
 use super::coursework::homework::Homework;
 use super::presentation::{Lecture, Presentation};
 use super::shelf::SavedShelf;
-use super::{Model, Overlay, StepSize, Theme};
+use super::{Context, Model, Overlay, StepSize, Theme};
 use crate::address::{Address, Place};
 use crate::i18n::Lang;
 use crate::run::player::Pace;
@@ -127,11 +127,10 @@ pub fn place_of(link: &str) -> Option<Place> {
 impl Model {
     /// The page for a reload. Its `address` and the screens' `views` are left to the caller.
     pub fn save(&self) -> SavedPage {
-        let Model {
-            // These are the frames and what covers them.
-            activity: _,
+        let Model { activity: _, suspended: _, context } = self;
+        let Context {
+            // These are the open frame and what covers it.
             stage: _,
-            suspended: _,
             page: _,
             overlay: _,
             presentation: _,
@@ -155,8 +154,9 @@ impl Model {
             assets: _,
             outbox: _,
             reports_for_screens: _,
+            requests: _,
             sync_slices: _,
-        } = self;
+        } = context;
         let controls = SavedControls {
             pace: self.player.pace,
             step: *step,

@@ -345,7 +345,7 @@ impl Model {
             self.session.seek(cursor);
             self.session.wait(view.run_time);
             self.player.jump(view.cursor.position().time);
-            self.stage.reel.set_progress(&self.stage.session, beat);
+            self.context.stage.reel.set_progress(&self.context.stage.session, beat);
         } else {
             self.recall_beat(true);
         }

@@ -169,7 +169,7 @@ impl Model {
         }
         self.unfollow();
         self.freeze();
-        self.stage.reel.clear(&mut self.stage.playback);
+        self.context.stage.reel.clear(&mut self.context.stage.playback);
         self.viewpoint = None;
         self.overlay = None;
         self.panels.phone_panel = None;

@@ -172,7 +172,7 @@ impl Model {
         // A task's goal may have held before its card, and an action there would not count.
         let floor = self.profile().goal.and(self.permissions().floor).unwrap_or_default();
         let seek = TimeMsg::Seek(event.max(floor.event).max(self.session.first_event()));
-        (self.activity.hooks().on_time)(self, seek);
+        self.drive(|activity, cx| activity.on_time(cx, seek));
     }
 
     /// Makes the Why card explain this note, for as long as the cursor stays here.

@@ -94,9 +94,12 @@ impl Model {
             return None;
         };
         let frame = self.save_frame();
-        let kept = self.shelf.kept.attempts.iter().find(|kept| kept.key == key);
-        let known =
-            self.shelf.open_attempt.replace(KeptAttempt { key: key.clone(), progress, frame: frame.clone() });
+        let kept = self.context.shelf.kept.attempts.iter().find(|kept| kept.key == key);
+        let known = self.context.shelf.open_attempt.replace(KeptAttempt {
+            key: key.clone(),
+            progress,
+            frame: frame.clone(),
+        });
         let is_changed = match known.filter(|known| known.key == key) {
             // If another tab has continued it, only an edit in this one takes it back.
             Some(known) if kept.is_some_and(|kept| *kept != known) => {

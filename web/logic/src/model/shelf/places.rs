@@ -55,7 +55,7 @@ impl Model {
             self.shelf.tab.places.retain(|(known, _)| *known != name);
         } else if !self.is_live() && !self.assets.is_waiting() {
             let place = SavedPlace { dialog: None, ..self.save_place() };
-            self.shelf.remember(self.entry_name(), &place);
+            self.context.shelf.remember(self.entry_name(), &place);
         }
     }
 }

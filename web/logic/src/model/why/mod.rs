@@ -7,7 +7,7 @@ mod source;
 pub use source::RuleSource;
 
 use super::activity::Explain;
-use super::{Effect, Model, Notice};
+use super::{Context, Effect, Model, Notice};
 use crate::address::Explanation;
 use crate::i18n::decision::{self, Fact};
 use crate::i18n::{Lang, t};
@@ -204,17 +204,6 @@ impl Model {
         effects
     }
 
-    /// Opens the card with a question that lasts, or closes it.
-    pub(crate) fn set_why(&mut self, query: Option<Query>) {
-        self.why = query.map(|standing| WhyCard { standing, ..WhyCard::default() });
-    }
-
-    /// Closes the card, and sets the question whose values the open lesson shows in its own text.
-    pub fn set_lesson_question(&mut self, query: Option<Query>) {
-        self.set_why(query);
-        self.lesson_question = self.why.take();
-    }
-
     fn lesson_card(&self) -> Option<&WhyCard> {
         if self.profile().card.is_none() || self.excursion.is_some() {
             return None;
@@ -230,9 +219,9 @@ impl Model {
     }
 
     pub(super) fn unfold(&mut self, fold: Fold) -> Vec<Effect> {
-        let Some(card) = &mut self.stage.why else { return Vec::new() };
+        let Some(card) = &mut self.context.stage.why else { return Vec::new() };
         card.unfolded = (card.unfolded != Some(fold)).then_some(fold);
-        let fetch = if fold == Fold::Checks { self.assets.request(source::FILE) } else { None };
+        let fetch = if fold == Fold::Checks { self.context.assets.request(source::FILE) } else { None };
         fetch.into_iter().chain(card.unfolded.map(|_| Effect::Focus(UNFOLDED))).collect()
     }
 
@@ -387,5 +376,18 @@ impl Model {
             let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
             t(self.lang, "why-card.unknown-node", &[("name", name.to_owned()), ("nodes", names.join(", "))])
         })
+    }
+}
+
+impl Context {
+    /// Opens the card with a question that lasts, or closes it.
+    pub(crate) fn set_why(&mut self, query: Option<Query>) {
+        self.why = query.map(|standing| WhyCard { standing, ..WhyCard::default() });
+    }
+
+    /// Closes the card, and sets the question whose values the open lesson shows in its own text.
+    pub fn set_lesson_question(&mut self, query: Option<Query>) {
+        self.set_why(query);
+        self.lesson_question = self.why.take();
     }
 }

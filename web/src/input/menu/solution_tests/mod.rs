@@ -3,7 +3,6 @@
 mod reader;
 mod texts;
 
-use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::Lang;

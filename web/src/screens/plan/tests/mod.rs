@@ -7,8 +7,6 @@ mod timing;
 mod versions;
 
 use super::*;
-use crate::activities::States;
-use crate::activities::consequence::ConsequenceState;
 use crate::activities::lesson::stops::{self, Stop};
 use crate::activities::open::Open;
 use crate::activities::present::place;
@@ -226,7 +224,7 @@ fn an_added_drill_is_in_the_address_and_the_remote_steps_through_its_questions()
     page.send(PlanEditorMsg::Choose((key == Choice::No).into()));
     assert_eq!(shown(&page), (Part::Drill { number: 0, is_revealed: true }, Some(key)));
     page.send(PresentMsg::Advance(TimeMsg::Forward));
-    assert!(page.model.activity.get::<ConsequenceState>().is_some(), "the answer is carried out");
+    assert!(page.model.activity.consequence().is_some(), "the answer is carried out");
     page.send(RunMsg::Swap);
     (0..4).for_each(|_| page.send(PresentMsg::Advance(TimeMsg::Forward)));
     assert_eq!(shown(&page), (Part::Drill { number: 2, is_revealed: true }, None));

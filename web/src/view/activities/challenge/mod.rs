@@ -147,7 +147,7 @@ fn buttons(lang: Lang, look: &ChallengeView, solved: bool, watching: bool, send:
 
 /// The text to display for the current challenge.
 pub(crate) fn challenge_view(model: &Model) -> Option<ChallengeView> {
-    let attempt = model.activity.get::<ChallengeState>().cloned()?;
+    let attempt = model.activity.challenge().cloned()?;
     let wanted = model.words(|words| {
         let goals = attempt.definition.goals.iter().zip(&attempt.reached);
         let wanted = goals.map(|(goal, reached)| GoalStatus {

@@ -18,7 +18,7 @@ use yew::prelude::*;
 
 /// Puts the scene into the open comparison, if there is one.
 pub(crate) fn framed(scene: Html, model: &Model, send: &Dispatcher) -> Html {
-    let Some(compare) = model.activity.get::<Compare>() else { return scene };
+    let Some(compare) = model.activity.comparison() else { return scene };
     let lang = model.lang;
     let is_story = compare.screen == Screen::Story;
     let shown = match compare.screen {

@@ -1,7 +1,6 @@
 //! The chart that a card shows instead of its cluster.
 
 use crate::activities::compare::scale::{PARTITION_COUNTS, failovers};
-use crate::activities::lesson::LessonState;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
 use crate::model::Model;
@@ -23,7 +22,7 @@ const DESIGN_ROWS: [&str; 5] = ["notices", "chooses", "copies", "flush", "state"
 
 /// The stage of the open card, if it shows a chart.
 pub(crate) fn stage(model: &Model) -> Option<Html> {
-    let state = model.activity.get::<LessonState>()?;
+    let state = model.activity.lesson()?;
     let kind = state.lesson.chart(state.index)?;
     let is_shown = !model.shows_sequence() && !model.panels.has_tools;
     is_shown

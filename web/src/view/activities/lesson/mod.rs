@@ -5,9 +5,7 @@ mod invitations;
 
 pub(crate) use invitations::story_buttons;
 
-use crate::activities::lesson::{
-    Attempt, Button, Buttons, LessonMsg, LessonState, PartProgress, is_card_concluded, time,
-};
+use crate::activities::lesson::{Attempt, Button, Buttons, LessonMsg, LessonState, PartProgress};
 use crate::address::round::RoundKind;
 use crate::i18n::caption::Caption;
 use crate::i18n::decision::Fact;
@@ -62,10 +60,10 @@ pub struct LessonProps {
 
 /// The open card, if there is one.
 pub(crate) fn card(model: &Model, send: &Dispatcher) -> Html {
-    let Some(lesson_state) = model.activity.get::<LessonState>().cloned() else { return Html::default() };
+    let Some(lesson_state) = model.activity.lesson().cloned() else { return Html::default() };
     let controls = model.is_quiet().then(|| Controls {
         playing: model.playback.is_playing(),
-        enabled: model.with_row_controls(time::lesson_controls(model)),
+        enabled: model.with_row_controls(lesson_state.controls(model)),
     });
     let watching = model.playback.end().is_some();
     let has_why = lesson_state.lesson.why(lesson_state.index, &model.session.names()).is_some();
@@ -74,6 +72,7 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Html {
     let is_crowded = lesson_state.passage.is_some() || has_why_and_more || model.homework_item().is_some();
     let has_what_ifs = model.offers_what_ifs() && !lesson_state.now().sums_up() && !is_crowded;
     let shows_recap = lesson_state.lesson.has_recap(lesson_state.index).then(|| model.shows_sequence());
+    let is_resting = model.rests_on_key_beat() && lesson_state.is_concluded(model);
     memo(
         lesson,
         LessonProps {
@@ -85,7 +84,7 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Html {
             is_homework: model.homework_item().is_some(),
             caption: model.shown_caption(),
             prompt_buttons: experiment::prompt_buttons(model),
-            is_resting: model.rests_on_key_beat() && is_card_concluded(model),
+            is_resting,
             has_why,
             shows_recap,
             values: model.lesson_values(),

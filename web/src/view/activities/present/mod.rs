@@ -4,10 +4,8 @@ mod notes;
 mod strip;
 mod words;
 
-use crate::activities::claim::ClaimState;
-use crate::activities::demonstration::DemonstrationState;
+use crate::activities::lesson::stops;
 use crate::activities::lesson::stops::Stop;
-use crate::activities::lesson::{LessonState, stops};
 use crate::i18n::tr;
 use crate::model::{Model, PresentMsg, WhyMsg};
 use crate::screens::plan;
@@ -56,7 +54,8 @@ pub(crate) fn lecture(
             send.on_click(PresentMsg::Text),
         ));
     }
-    if let (Some(state), Some(Stop::Answered | Stop::Seen | Stop::Summary)) = (model.activity.get(), stop) {
+    if let (Some(state), Some(Stop::Answered | Stop::Seen | Stop::Summary)) = (model.activity.lesson(), stop)
+    {
         buttons.extend(story_buttons(lang, state, false, send));
     }
     // A result has its own button.
@@ -67,18 +66,18 @@ pub(crate) fn lecture(
         step_title: plan::step_title(&screens.plan, model),
         frame: model
             .activity
-            .get::<DemonstrationState>()
+            .demonstration()
             .map(|state| (state.index + 1, state.demonstration.frames.len())),
         shows_headline: has_headlines && !model.presentation.shows_text,
         buttons: buttons.into_iter().collect(),
         lang,
-        lesson_state: model.activity.get::<LessonState>().cloned(),
+        lesson_state: model.activity.lesson().cloned(),
         cards: stops::planned_cards(model),
         takeaway: plan::takeaway(&screens.plan, model),
         stop,
         lecture: model.presentation.lecture.clone(),
         challenge,
-        claim: model.activity.get::<ClaimState>().cloned(),
+        claim: model.activity.claim().cloned(),
         narration,
         notice: model.page_notice(),
         busy: model.progress(),

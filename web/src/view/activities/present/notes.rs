@@ -24,7 +24,7 @@ pub(super) fn notes(model: &Model, send: &Dispatcher) -> Html {
         return html! { <div class="notes" data-testid="notes"><p class="notes-clock"><Elapsed send={send.clone()} /></p>{ key }</div> };
     }
     let stop = stops::stop(model);
-    let lesson_state = stop.and(model.activity.get::<LessonState>());
+    let lesson_state = stop.and(model.activity.lesson());
     let coming = stops::coming_beat(model).map(|beat| model.caption_of(&beat).sentence());
     let coming =
         if model.shows_slide() { None } else { coming.or_else(|| demonstration::coming_sentence(model)) };

@@ -3,7 +3,6 @@ mod runner;
 
 use super::setup::{SETTINGS, two_values};
 use super::*;
-use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::open::OpenMsg;
 use crate::activities::present::plan::PlanMsg;
@@ -193,7 +192,7 @@ fn playing_again_from_the_result_leaves_time_to_read_the_opening() {
     }
     let frames = (0..100).take_while(|_| {
         model.pass(100.0, || true);
-        playback::is_at_opening(&model)
+        state(&model).is_at_opening(&model)
     });
     assert!((20..40).contains(&frames.count()));
 }

@@ -30,10 +30,10 @@ impl ActivityMsg for PlanMsg {
         let PlanMsg::Start(address, cues, index) = self;
         model.presentation.plan = Some(PlanState { address, cues, index, is_suspended: false, open_cue });
         model.page = None;
-        stops::reopen_question(model);
+        lesson::Sequel::ReopenQuestion.apply(model);
         let mut effects = model.begin_lecture();
         // A lecturer who left in the middle of a lesson continues on the same card.
-        let open = stops::planned_cards(model).zip(model.activity.get::<LessonState>());
+        let open = stops::planned_cards(model).zip(model.activity.lesson());
         if !open.is_some_and(|((first, last), state)| {
             (first..=stops::closing_sequence(model).unwrap_or(last)).contains(&state.index)
         }) {
@@ -50,7 +50,7 @@ impl ActivityMsg for PlanMsg {
 
 /// Whether the open lesson is at the end of the cards that the current cue shows.
 fn has_finished_cards(model: &Model) -> bool {
-    let open = stops::planned_cards(model).zip(model.activity.get::<LessonState>());
+    let open = stops::planned_cards(model).zip(model.activity.lesson());
     open.is_some_and(|((_, last), state)| {
         state.index == stops::closing_sequence(model).unwrap_or(last) && state.is_done()
     })
@@ -72,7 +72,7 @@ pub(crate) fn open_cue(model: &mut Model, cue: Cue, at_end: bool) {
                         lesson::LessonMsg::Card(summary).apply(model);
                         model.presentation.lecture.row = usize::MAX;
                     } else if at_end {
-                        stops::finish_card(model);
+                        lesson::Sequel::FinishCard.apply(model);
                     }
                 }
                 Err(what) => drop(model.refuse(what)),

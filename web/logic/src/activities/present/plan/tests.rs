@@ -1,5 +1,4 @@
 use super::*;
-use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::open::OpenMsg;
 use crate::address::{Address, Page};

@@ -2,7 +2,6 @@ mod titles;
 mod truth;
 
 use super::*;
-use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::lesson::stops::{self, Stop};
 use crate::activities::visit::Visit;

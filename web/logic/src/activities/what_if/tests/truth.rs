@@ -1,7 +1,6 @@
 //! Every offered what-if does what its title says, runs to its end, and ends on a picture of its result.
 
 use super::*;
-use crate::activities::States;
 use kraftscope_core::account::{self, lost_records};
 use kraftscope_core::config::Acks;
 use kraftscope_core::history::Replay;
