@@ -9,7 +9,7 @@ pub(super) fn check(source: &Source, findings: &mut Findings) {
         only_plain_collections(source, findings);
         no_std(source, findings);
     }
-    if path.starts_with("web/src/view/") || path.starts_with("web/src/activities/") {
+    if path.starts_with("web/src/view/") {
         forbid(source, "web_sys", "only web/src/platform may access the browser", findings);
     }
     if path.starts_with("web/src/") || path.starts_with("web/logic/src/") {

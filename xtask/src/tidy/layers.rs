@@ -11,6 +11,13 @@ use std::collections::BTreeSet;
 /// The crates whose layering is checked.
 const CRATES: [&str; 5] =
     ["core/protocol/src/", "core/simulator/src/", "picture/scenes/src/", "web/logic/src/", "web/src/"];
+/// The files that list the page's activities or pass calls to them. No other part of the model names an activity.
+const ACTIVITY_LISTS: [&str; 3] = [
+    "web/logic/src/model/activity/drive.rs",
+    "web/logic/src/model/activity/message.rs",
+    "web/logic/src/model/activity/open.rs",
+];
+
 /// A crate's layers in order, each with the names that it has at the crate root.
 #[derive(Debug)]
 struct Layers(Vec<(String, Vec<String>)>);
@@ -60,7 +67,8 @@ fn check_crate(folder: &str, sources: &[Source], findings: &mut Findings) {
         }
         for (at, name, index) in references {
             let later = &layers.0[index].0;
-            if index > layer {
+            let is_listed = later == "activities" && ACTIVITY_LISTS.contains(&source.path.as_str());
+            if index > layer && !is_listed {
                 let what = format!(
                     "`{name}` is used here, but the layer `{later}` comes after `{}` in {library}: move the shared \
                         code to the earlier layer",
@@ -90,14 +98,9 @@ fn from_root<'a>(path: &'a Path, mut module: Vec<&'a str>) -> Option<Vec<&'a str
     Some(module)
 }
 
-/// The name of the layer of a module path. The folder of one of the page's activities spans three layers.
+/// The name of the layer of a module path.
 fn layer_name<'a>(path: &[&'a str]) -> &'a str {
-    match path {
-        ["activities", _, "view", ..] => "view",
-        ["activities", _, "menu", ..] => "input",
-        [first, ..] => first,
-        [] => "",
-    }
+    path.first().copied().unwrap_or_default()
 }
 
 impl Layers {
@@ -180,10 +183,19 @@ mod tests {
     }
 
     #[test]
-    fn an_activity_has_its_state_menu_and_view_in_different_layers() {
-        assert_eq!(layer_name(&["activities", "lesson", "state"]), "activities");
-        assert_eq!(layer_name(&["activities", "lesson", "menu"]), "input");
-        assert_eq!(layer_name(&["activities", "compare", "view", "Figures"]), "view");
+    fn only_the_lists_of_the_model_name_an_activity() {
+        let files = [
+            ("web/logic/src/lib.rs", "mod model;\n\nmod activities;\n"),
+            ("web/logic/src/model/activity/open.rs", "use crate::activities::lesson;\n"),
+            ("web/logic/src/model/time.rs", "use crate::activities::lesson;\n"),
+        ];
+        let mut findings = Findings::default();
+        check_crate(
+            "web/logic/src/",
+            &files.map(|(path, text)| Source::new(path.into(), text.into()).unwrap()),
+            &mut findings,
+        );
+        assert_eq!(findings.0.len(), 1);
     }
 
     #[test]
