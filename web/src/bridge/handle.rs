@@ -115,7 +115,7 @@ fn as_program(store: &Store, call: impl FnOnce() -> JsValue) -> JsValue {
 /// Finishes any deferred checks, for a call whose result includes what they find.
 fn finish_checks(store: &Store) {
     if store.model().session.has_deferred_checks() {
-        store.with(Model::finish_checks);
+        store.with(|model| model.finish_checks());
     }
 }
 

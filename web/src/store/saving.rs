@@ -34,7 +34,7 @@ impl Store {
             |model: &Model| model.is_guided() || !model.session.shown_interventions().is_empty();
         if outcome.is_refused && is_at_stake(&self.model()) && self.screens.borrow_mut().backup.take_warning()
         {
-            self.with(Model::warn_not_stored);
+            self.with(|model| model.warn_not_stored());
         }
     }
 

@@ -166,7 +166,8 @@ impl Model {
     /// The same with another notice, which gets the branch that keeps the old future, and its arguments.
     pub fn perform(&mut self, actions: &[Action], notice: fn(Option<u32>, NoticeArgs) -> Notice) {
         self.close_menu();
-        if self.refuses(actions.iter().find_map(|&action| self.session.history().refusal(action))) {
+        let refusal = actions.iter().find_map(|&action| self.session.history().refusal(action));
+        if self.refuses(refusal) {
             return;
         }
         self.player.notice();
@@ -317,21 +318,6 @@ impl Model {
         }
     }
 
-    /// Names the branch that has made room for a new one. The button of the current notice stays.
-    fn report_dropped_branch(&mut self) {
-        if let Some(name) = self.context.stage.session.take_dropped_branch(self.context.lang) {
-            let args = vec![("max", MAX_BRANCHES.to_string()), ("name", name)];
-            let back = self.notice.take().and_then(|notice| notice.back);
-            self.notify(Notice { back, ..Notice::good("notice.branch-dropped", args) });
-        }
-    }
-
-    fn changed_past(&mut self, impossible: u32) {
-        let key = if impossible == 0 { "notice.replayed" } else { "notice.impossible" };
-        self.notify(Notice::good(key, vec![("n", impossible.to_string())]));
-        self.follow();
-    }
-
     fn act_on_selected(&mut self, action: impl FnOnce(NodeId, Health) -> Action) {
         match self.selected.and_then(Selection::node) {
             Some(node) => self.act(&[action(node, self.health(node))]),
@@ -357,6 +343,35 @@ impl Model {
             },
         }
     }
+}
+
+impl Context {
+    /// Closes the context menu, or a dialog that it has opened. Returns whether it was open.
+    pub fn close_menu(&mut self) -> bool {
+        self.overlay
+            .take_if(|overlay| {
+                matches!(
+                    overlay,
+                    Overlay::Menu(..) | Overlay::Popup(Popup::Setting(_), _) | Overlay::OwnRecord(_)
+                )
+            })
+            .is_some()
+    }
+
+    /// Names the branch that has made room for a new one. The button of the current notice stays.
+    fn report_dropped_branch(&mut self) {
+        if let Some(name) = self.stage.session.take_dropped_branch(self.lang) {
+            let args = vec![("max", MAX_BRANCHES.to_string()), ("name", name)];
+            let back = self.notice.take().and_then(|notice| notice.back);
+            self.notify(Notice { back, ..Notice::good("notice.branch-dropped", args) });
+        }
+    }
+
+    fn changed_past(&mut self, impossible: u32) {
+        let key = if impossible == 0 { "notice.replayed" } else { "notice.impossible" };
+        self.notify(Notice::good(key, vec![("n", impossible.to_string())]));
+        self.follow();
+    }
 
     /// The health of a process.
     pub fn health(&self, node: NodeId) -> Health {
@@ -378,19 +393,5 @@ impl Model {
             _ => target,
         });
         self.overlay = Some(Overlay::Menu(target, at));
-    }
-}
-
-impl Context {
-    /// Closes the context menu, or a dialog that it has opened. Returns whether it was open.
-    pub fn close_menu(&mut self) -> bool {
-        self.overlay
-            .take_if(|overlay| {
-                matches!(
-                    overlay,
-                    Overlay::Menu(..) | Overlay::Popup(Popup::Setting(_), _) | Overlay::OwnRecord(_)
-                )
-            })
-            .is_some()
     }
 }

@@ -6,7 +6,7 @@
 
 use super::activity::Intent;
 use super::saved::SavedPlace;
-use super::{Effect, Model, Msg, Notice};
+use super::{Context, Effect, Model, Msg, Notice};
 use crate::model::ActivityMsg;
 use crate::model::opening::OpenError;
 use kraftscope_tutorials::drawing;
@@ -98,6 +98,41 @@ impl AssetCache {
 }
 
 impl Model {
+    /// Repeats the message that waits for histories. Returns `None` if the user has gone elsewhere.
+    pub fn receive_histories(&mut self, solved: Result<String, String>) -> Option<Vec<Effect>> {
+        self.assets.in_flight.retain(|file| file != HISTORIES);
+        let waiting = self.assets.waiting.take_if(|waiting| waiting.files == [HISTORIES])?;
+        self.notice = None;
+        self.assets.solved = Some(solved);
+        let effects = self.update(waiting.retry);
+        self.assets.solved = None;
+        Some(effects)
+    }
+
+    pub(super) fn update_text(&mut self, msg: TextMsg) -> Vec<Effect> {
+        let (TextMsg::Loaded(file, _) | TextMsg::Lost(file)) = &msg else {
+            self.assets.put(msg);
+            self.coursework.catalog.lang = None;
+            return Vec::new();
+        };
+        self.assets.in_flight.retain(|in_flight| in_flight != file);
+        let Some(waiting) = self.assets.waiting.take_if(|waiting| waiting.files.contains(file)) else {
+            self.assets.put(msg);
+            return Vec::new();
+        };
+        if let TextMsg::Lost(_) = msg {
+            let lost = Notice::bad("notice.not-fetched", Vec::new());
+            self.notify(lost.with_button("notice.try-again", waiting.retry.clone()));
+            self.assets.waiting = Some(waiting);
+            return Vec::new();
+        }
+        self.assets.put(msg);
+        self.notice = None;
+        self.update(waiting.retry)
+    }
+}
+
+impl Context {
     /// Requests any of `files` that are missing and defers `retry` until they arrive. Returns `None` if all are loaded.
     pub fn fetch(&mut self, files: Vec<String>, retry: impl Into<Msg>) -> Option<Vec<Effect>> {
         if files.is_empty() {
@@ -137,38 +172,5 @@ impl Model {
         self.fetch(vec![HISTORIES.to_owned()], retry);
         self.assets.unsolved = Some(text.to_owned());
         Err(OpenError::AssetsMissing(Vec::new()))
-    }
-
-    /// Repeats the message that waits for histories. Returns `None` if the user has gone elsewhere.
-    pub fn receive_histories(&mut self, solved: Result<String, String>) -> Option<Vec<Effect>> {
-        self.assets.in_flight.retain(|file| file != HISTORIES);
-        let waiting = self.assets.waiting.take_if(|waiting| waiting.files == [HISTORIES])?;
-        self.notice = None;
-        self.assets.solved = Some(solved);
-        let effects = self.update(waiting.retry);
-        self.assets.solved = None;
-        Some(effects)
-    }
-
-    pub(super) fn update_text(&mut self, msg: TextMsg) -> Vec<Effect> {
-        let (TextMsg::Loaded(file, _) | TextMsg::Lost(file)) = &msg else {
-            self.assets.put(msg);
-            self.coursework.catalog.lang = None;
-            return Vec::new();
-        };
-        self.assets.in_flight.retain(|in_flight| in_flight != file);
-        let Some(waiting) = self.assets.waiting.take_if(|waiting| waiting.files.contains(file)) else {
-            self.assets.put(msg);
-            return Vec::new();
-        };
-        if let TextMsg::Lost(_) = msg {
-            let lost = Notice::bad("notice.not-fetched", Vec::new());
-            self.notify(lost.with_button("notice.try-again", waiting.retry.clone()));
-            self.assets.waiting = Some(waiting);
-            return Vec::new();
-        }
-        self.assets.put(msg);
-        self.notice = None;
-        self.update(waiting.retry)
     }
 }

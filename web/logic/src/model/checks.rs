@@ -2,8 +2,8 @@
 //!
 //! Until then the run may have no checker, so conditions and API calls that depend on one finish the checks first.
 
-use super::Model;
 use super::job::Job;
+use super::{Context, Model};
 
 /// A run is checked while it loads up to this many events. For shorter runs, deferring would save too little.
 const MIN_UNCHECKED_EVENT: u64 = 50_000;
@@ -22,7 +22,9 @@ impl Model {
             self.session.defer_checks();
         }
     }
+}
 
+impl Context {
     /// Continues the deferred checks while `has_time` allows, and only briefly while something moves. Returns whether
     /// the page must be redrawn.
     pub fn continue_checks(&mut self, has_time: impl Fn() -> bool) -> bool {

@@ -1,7 +1,7 @@
 //! The experiments with clients that need the right moment.
 
 use super::experiment::{self, Scope};
-use super::{Model, Notice};
+use super::{Context, Model, Notice};
 use crate::run::sending;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::config::Acks;
@@ -173,7 +173,9 @@ impl Model {
         self.act(&[record]);
         experiment::plan_fault(self, fault)
     }
+}
 
+impl Context {
     /// The next moment for a fault, and its actions.
     pub(super) fn rehearse(&self, fault: TimedFault) -> Option<(Position, Vec<Action>)> {
         let mut future = Replay::new(self.session.history().sim().clone());

@@ -75,33 +75,6 @@ impl Origin {
 }
 
 impl Model {
-    /// Lifts the limits of playback, or restores them.
-    pub fn ignore_bounds(&mut self, is_ignored: bool) {
-        if let Some(excursion) = &mut self.excursion {
-            excursion.ignores_bounds = is_ignored;
-        }
-    }
-
-    /// Whether playback has reached the end of its bounds.
-    pub fn is_at_end(&self) -> bool {
-        self.bounds().end.is_some_and(|end| self.session.event() >= end) && !self.reel.is_moving()
-    }
-
-    /// Whether there is no step of the excursion to go back to.
-    pub fn is_at_start(&self) -> bool {
-        let Some(Excursion { bounds, ending, .. }) = &self.excursion else { return false };
-        let shows_step = *ending == Ending::Outcome && self.reel.shot().is_some();
-        !shows_step && bounds.start.is_some_and(|start| self.session.event() <= start.event)
-    }
-
-    /// Whether the excursion's ending is on the screen.
-    pub fn shows_ending(&self) -> bool {
-        self.excursion.as_ref().is_some_and(|excursion| match excursion.ending {
-            Ending::Pause | Ending::Verdict => self.is_at_end() && !self.playback.is_playing(),
-            Ending::Outcome => self.is_at_end() && self.playback.end().is_none(),
-        })
-    }
-
     /// The open activity as the origin of an excursion. `focus` is the id of the element to return to.
     pub fn as_origin(&self, focus: Option<&'static str>) -> Origin {
         Origin { place: self.place_of_activity(), reopen: None, focus, then: None }
@@ -188,25 +161,6 @@ impl Model {
         }
         true
     }
-
-    fn confine_to(&mut self, end: StepId, msg: &TimeMsg) -> bool {
-        self.playback.limit_to(end);
-        let is_over = self.is_at_end();
-        let starts = matches!(msg, TimeMsg::Toggle | TimeMsg::Play) && is_over && !self.playback.is_playing();
-        match msg {
-            TimeMsg::Forward | TimeMsg::ForwardNotable => return is_over,
-            TimeMsg::ToEnd => self.session.seek(end),
-            _ if starts || *msg == TimeMsg::ToStart => self.rewind(end),
-            _ => return false,
-        }
-        self.follow();
-        if starts {
-            self.playback.play()
-        } else {
-            self.playback.pause()
-        }
-        true
-    }
 }
 
 impl Context {
@@ -242,5 +196,51 @@ impl Context {
         if self.subject() != Subject::Quorum && self.session.until("ready", limit) != Ok(true) {
             self.session.seek(StepId(0));
         }
+    }
+
+    /// Lifts the limits of playback, or restores them.
+    pub fn ignore_bounds(&mut self, is_ignored: bool) {
+        if let Some(excursion) = &mut self.excursion {
+            excursion.ignores_bounds = is_ignored;
+        }
+    }
+
+    /// Whether playback has reached the end of its bounds.
+    pub fn is_at_end(&self) -> bool {
+        self.bounds().end.is_some_and(|end| self.session.event() >= end) && !self.reel.is_moving()
+    }
+
+    /// Whether there is no step of the excursion to go back to.
+    pub fn is_at_start(&self) -> bool {
+        let Some(Excursion { bounds, ending, .. }) = &self.excursion else { return false };
+        let shows_step = *ending == Ending::Outcome && self.reel.shot().is_some();
+        !shows_step && bounds.start.is_some_and(|start| self.session.event() <= start.event)
+    }
+
+    /// Whether the excursion's ending is on the screen.
+    pub fn shows_ending(&self) -> bool {
+        self.excursion.as_ref().is_some_and(|excursion| match excursion.ending {
+            Ending::Pause | Ending::Verdict => self.is_at_end() && !self.playback.is_playing(),
+            Ending::Outcome => self.is_at_end() && self.playback.end().is_none(),
+        })
+    }
+
+    fn confine_to(&mut self, end: StepId, msg: &TimeMsg) -> bool {
+        self.playback.limit_to(end);
+        let is_over = self.is_at_end();
+        let starts = matches!(msg, TimeMsg::Toggle | TimeMsg::Play) && is_over && !self.playback.is_playing();
+        match msg {
+            TimeMsg::Forward | TimeMsg::ForwardNotable => return is_over,
+            TimeMsg::ToEnd => self.session.seek(end),
+            _ if starts || *msg == TimeMsg::ToStart => self.rewind(end),
+            _ => return false,
+        }
+        self.follow();
+        if starts {
+            self.playback.play()
+        } else {
+            self.playback.pause()
+        }
+        true
     }
 }

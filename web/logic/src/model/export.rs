@@ -1,6 +1,6 @@
 //! Exports: pictures, tables and questions.
 
-use super::{Effect, Handover, Model, Notice, experiment};
+use super::{Context, Effect, Handover, Model, Notice, experiment};
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::i18n::words::Words;
@@ -148,7 +148,9 @@ impl Model {
         let shot = shot.map(|shot| Shot { progress: 1.0, ..shot.clone() });
         Still { subject, hidden, names: self.session.names(), now, time, shot }
     }
+}
 
+impl Context {
     /// The rows of the fully searched event list. Each is an event followed by its note's number, or -1 if it has no
     /// note.
     pub fn shown_events(&self) -> Vec<i64> {

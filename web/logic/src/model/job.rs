@@ -7,7 +7,7 @@
 use super::experiment;
 use super::mode::Conversion;
 use super::viewpoint::{Lookahead, ViewpointMsg};
-use super::{Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
+use super::{Context, Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
 use crate::i18n::Lang;
 use crate::model::ActivityMsg;
 use crate::run::session::{BranchReplay, Plan, Session};
@@ -132,19 +132,6 @@ impl Model {
         }
     }
 
-    /// Updates the view to the point that the job has reached.
-    pub fn catch_up(&mut self) {
-        if self.job.is_some() {
-            self.arrive();
-        }
-    }
-
-    /// Updates the view and the clock.
-    fn arrive(&mut self) {
-        self.session.arrive();
-        self.context.stage.player.jump(self.context.stage.session.now());
-    }
-
     /// Runs one slice of the job. Returns whether work remains.
     fn go_on(&mut self) -> bool {
         let slice_events = self.session.slice_events();
@@ -166,7 +153,8 @@ impl Model {
                         self.report_missing_checksum(&text);
                     }
                     Err(what) if self.lacks_run => {
-                        self.keep_run(self.save_own_stage());
+                        let stage = self.save_own_stage();
+                        self.keep_run(stage);
                         self.abandon_restoring();
                         self.not_loaded(what);
                     }
@@ -220,26 +208,6 @@ impl Model {
             self.notify(Notice::good("notice.loaded", Vec::new()).with_way_back());
         }
         self.report_unplayed();
-    }
-
-    /// Warns that the run which has just loaded may have been cut off. Any other warning stays.
-    fn report_missing_checksum(&mut self, text: &str) {
-        if lacks_checksum(text) && self.notice.as_ref().is_some_and(|notice| notice.key == "notice.loaded") {
-            self.notify(Notice::good("notice.no-checksum", Vec::new()).with_way_back());
-        }
-    }
-
-    fn continue_branch(&mut self, mut replay: Box<BranchReplay>, slice_events: u64) {
-        if !replay.advance(slice_events) {
-            self.job = Some(Job::Branch(replay));
-            return;
-        }
-        let unplayed = self.session.unplayed().len();
-        self.session.finish_replay(*replay);
-        self.follow();
-        if self.session.unplayed().len() > unplayed {
-            self.report_unplayed();
-        }
     }
 
     fn continue_wait(&mut self, condition: String, events: Range<u64>, slice_events: u64) {
@@ -303,6 +271,41 @@ impl Model {
         }
         self.follow();
         vec![Effect::Save]
+    }
+}
+
+impl Context {
+    /// Updates the view to the point that the job has reached.
+    pub fn catch_up(&mut self) {
+        if self.job.is_some() {
+            self.arrive();
+        }
+    }
+
+    /// Updates the view and the clock.
+    fn arrive(&mut self) {
+        self.session.arrive();
+        self.stage.player.jump(self.stage.session.now());
+    }
+
+    /// Warns that the run which has just loaded may have been cut off. Any other warning stays.
+    fn report_missing_checksum(&mut self, text: &str) {
+        if lacks_checksum(text) && self.notice.as_ref().is_some_and(|notice| notice.key == "notice.loaded") {
+            self.notify(Notice::good("notice.no-checksum", Vec::new()).with_way_back());
+        }
+    }
+
+    fn continue_branch(&mut self, mut replay: Box<BranchReplay>, slice_events: u64) {
+        if !replay.advance(slice_events) {
+            self.job = Some(Job::Branch(replay));
+            return;
+        }
+        let unplayed = self.session.unplayed().len();
+        self.session.finish_replay(*replay);
+        self.follow();
+        if self.session.unplayed().len() > unplayed {
+            self.report_unplayed();
+        }
     }
 
     /// The progress of the current job.

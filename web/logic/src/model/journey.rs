@@ -37,16 +37,6 @@ pub fn describe_moment(words: &Words<'_>, moment: &Moment) -> String {
 }
 
 impl Model {
-    /// Starts following this record.
-    pub fn follow_record(&mut self, track: Track) {
-        self.close_menu();
-        self.welcome = false;
-        self.unfollow();
-        let trace = Trace::new(track, self.session.history());
-        let dock = std::mem::replace(&mut self.panels.dock_open, false);
-        self.followed = Some(Followed { trace, past: self.session.past(), dock });
-    }
-
     /// Makes this producer send a record to this partition, and follows the record.
     pub(super) fn send_and_follow(&mut self, producer: NodeId, partition: TopicPartition) -> Vec<Effect> {
         let value = next_value(self.session.history().sim(), producer);
@@ -65,24 +55,43 @@ impl Model {
         }
         effects
     }
+}
+
+impl Context {
+    /// Stops following the record.
+    pub(super) fn unfollow(&mut self) {
+        if let Some(followed) = self.followed.take() {
+            self.panels.dock_open |= followed.dock;
+        }
+    }
+
+    /// Starts following this record.
+    pub fn follow_record(&mut self, track: Track) {
+        self.close_menu();
+        self.welcome = false;
+        self.unfollow();
+        let trace = Trace::new(track, self.session.history());
+        let dock = std::mem::replace(&mut self.panels.dock_open, false);
+        self.followed = Some(Followed { trace, past: self.session.past(), dock });
+    }
 
     /// Traces the followed record through more of the run. Returns whether there was anything left to trace.
     pub(super) fn trace(&mut self, has_time: impl Fn() -> bool) -> bool {
-        let history = self.context.stage.session.history();
+        let history = self.stage.session.history();
         let slice_events = self.session.slice_events();
-        let Some(followed) = &mut self.context.stage.followed else { return false };
-        if followed.past != self.context.stage.session.past() {
-            let known = followed.past + 1 == self.context.stage.session.past()
-                && followed.trace.event() <= self.context.stage.session.same_until();
+        let Some(followed) = &mut self.stage.followed else { return false };
+        if followed.past != self.stage.session.past() {
+            let known = followed.past + 1 == self.stage.session.past()
+                && followed.trace.event() <= self.stage.session.same_until();
             if !known {
                 followed.trace = Trace::new(followed.journey().track, history);
             }
-            followed.past = self.context.stage.session.past();
+            followed.past = self.stage.session.past();
         }
         let mut moved = false;
         while followed.trace.go_on(history, slice_events) {
             moved = true;
-            if self.context.stage.playback.is_playing() || !has_time() {
+            if self.stage.playback.is_playing() || !has_time() {
                 break;
             }
         }
@@ -104,15 +113,6 @@ impl Model {
             self.follow();
             self.player.loop_range = None;
             self.playback.play_until(last.event);
-        }
-    }
-}
-
-impl Context {
-    /// Stops following the record.
-    pub(super) fn unfollow(&mut self) {
-        if let Some(followed) = self.followed.take() {
-            self.panels.dock_open |= followed.dock;
         }
     }
 }

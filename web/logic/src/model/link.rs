@@ -1,6 +1,6 @@
 //! Creates a link to the page's current state.
 
-use super::{Effect, Model, Notice};
+use super::{Context, Effect, Model, Notice};
 use crate::address::{Address, AddressError, Page, Place};
 use crate::i18n::tr;
 use kraftscope_core::beats::Subject;
@@ -59,7 +59,7 @@ impl Model {
     pub fn update_link(&mut self, msg: LinkMsg) -> Vec<Effect> {
         match msg {
             LinkMsg::Lost(why) => match why {
-                AddressError::Broken(broken) => self.not_loaded(tr(self.lang, broken.key())),
+                AddressError::Broken(broken) => self.context.not_loaded(tr(self.context.lang, broken.key())),
                 AddressError::Unknown(part) => self.report_unknown(&part),
             },
             LinkMsg::Share => {
@@ -69,7 +69,9 @@ impl Model {
             }
         }
     }
+}
 
+impl Context {
     /// Reports an unknown lesson, challenge or kind of link.
     pub fn report_unknown(&mut self, name: &str) -> Vec<Effect> {
         self.notify(Notice::bad("notice.unknown", vec![("what", name.to_owned())]));

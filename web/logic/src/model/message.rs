@@ -1,6 +1,6 @@
 //! The message card: which message is open, and what can be done to it.
 
-use super::{Effect, Model, Notice};
+use super::{Context, Effect, Model, Notice};
 use kraftscope_core::history::Replay;
 use kraftscope_core::id::{PacketId, StepId, TopicPartition};
 use kraftscope_core::view::Health;
@@ -68,32 +68,6 @@ impl Model {
         self.show_message(packet, partition)
     }
 
-    /// Opens the card that was open before a reload.
-    pub(super) fn reopen_message(&mut self, saved: SavedMessage) {
-        let history = self.session.history();
-        let id = PacketId(saved.id);
-        let sent = || {
-            Packet::pending(&Replay::after(history, StepId(saved.cause).min(history.end())).into_sim(), id)
-        };
-        if let Some(packet) = Packet::pending(history.sim(), id).or_else(sent) {
-            self.show_message(packet, saved.partition);
-        }
-    }
-
-    /// Opens the card of a message that was drawn for this partition.
-    pub(super) fn show_message(&mut self, packet: Packet, partition: Option<TopicPartition>) -> Vec<Effect> {
-        self.message = Some(MessageCard {
-            packet,
-            partition: partition.or(self.subject().partition()),
-            lacks_counterpart: false,
-            past: self.session.past(),
-            cursor: self.session.event(),
-        });
-        self.notice = None;
-        self.panels.phone_panel = None;
-        vec![Effect::Focus(CARD_ID)]
-    }
-
     fn find_message(&self, id: PacketId) -> Option<(Packet, Option<TopicPartition>)> {
         let history = self.session.history();
         let Some(id) = ArrowId::of(id) else { return Some((Packet::pending(history.sim(), id)?, None)) };
@@ -114,20 +88,6 @@ impl Model {
             stage.arrow(id, &beat, ends.as_ref(), self.player.time())
         })?;
         Some((arrow.packet(history)?, arrow.partition))
-    }
-
-    /// Turns the card from a request to its response, or back.
-    pub(super) fn open_counterpart(&mut self) -> Vec<Effect> {
-        let Some(card) = &mut self.context.stage.message else { return Vec::new() };
-        // The future of a live cluster depends on its clients.
-        let is_known = |packet: &Packet| {
-            !self.context.stage.session.is_fed() || packet.flight.cause <= self.context.stage.session.end()
-        };
-        match card.packet.counterpart(self.context.stage.session.history()).filter(is_known) {
-            Some(packet) => card.packet = packet,
-            None => card.lacks_counterpart = true,
-        }
-        vec![Effect::Focus(CARD_ID)]
     }
 
     /// The event after which this action on a message takes place: the cursor, if the message is in flight there. `None`
@@ -171,5 +131,46 @@ impl Model {
             self.follow();
         }
         self.act(&[action]);
+    }
+}
+
+impl Context {
+    /// Opens the card that was open before a reload.
+    pub(super) fn reopen_message(&mut self, saved: SavedMessage) {
+        let history = self.session.history();
+        let id = PacketId(saved.id);
+        let sent = || {
+            Packet::pending(&Replay::after(history, StepId(saved.cause).min(history.end())).into_sim(), id)
+        };
+        if let Some(packet) = Packet::pending(history.sim(), id).or_else(sent) {
+            self.show_message(packet, saved.partition);
+        }
+    }
+
+    /// Opens the card of a message that was drawn for this partition.
+    pub(super) fn show_message(&mut self, packet: Packet, partition: Option<TopicPartition>) -> Vec<Effect> {
+        self.message = Some(MessageCard {
+            packet,
+            partition: partition.or(self.subject().partition()),
+            lacks_counterpart: false,
+            past: self.session.past(),
+            cursor: self.session.event(),
+        });
+        self.notice = None;
+        self.panels.phone_panel = None;
+        vec![Effect::Focus(CARD_ID)]
+    }
+
+    /// Turns the card from a request to its response, or back.
+    pub(super) fn open_counterpart(&mut self) -> Vec<Effect> {
+        let Some(card) = &mut self.stage.message else { return Vec::new() };
+        // The future of a live cluster depends on its clients.
+        let is_known =
+            |packet: &Packet| !self.stage.session.is_fed() || packet.flight.cause <= self.stage.session.end();
+        match card.packet.counterpart(self.stage.session.history()).filter(is_known) {
+            Some(packet) => card.packet = packet,
+            None => card.lacks_counterpart = true,
+        }
+        vec![Effect::Focus(CARD_ID)]
     }
 }

@@ -201,60 +201,6 @@ impl Model {
         }
         self.presentation.is_on && (is_playback || is_remote)
     }
-
-    /// Ages the notice by `passed` milliseconds. Returns whether it was dismissed.
-    pub fn fade(&mut self, passed: f64) -> bool {
-        self.notice_ms_left -= passed.min(200.0);
-        self.notice_ms_left <= 0.0 && self.has_fading_notice() && self.notice.take().is_some()
-    }
-
-    /// Whether there is a notice that disappears by itself.
-    fn has_fading_notice(&self) -> bool {
-        self.notice.as_ref().is_some_and(fades)
-    }
-
-    /// The text of the current notice, if it is an error.
-    pub fn refusal(&self) -> Option<String> {
-        let notice = self.notice.as_ref().filter(|notice| notice.bad)?;
-        Some(t(self.lang, notice.key, &notice.args))
-    }
-
-    /// Scans more notes for the Events tab. Returns whether any were left to scan.
-    pub fn search_events(&mut self) -> bool {
-        let names = self.session.names();
-        self.context.stage.filter.look(
-            &self.context.stage.session,
-            &Words {
-                lang: self.context.lang,
-                mode: self.context.stage.session.genesis().mode,
-                topics: &names,
-            },
-        )
-    }
-
-    /// Shows an error notice and returns no effects.
-    pub fn refuse(&mut self, what: String) -> Vec<Effect> {
-        self.notify(Notice::refusal(what));
-        Vec::new()
-    }
-
-    /// The current notice.
-    pub const fn notice(&self) -> Option<&Notice> {
-        self.context.notice.as_ref()
-    }
-
-    /// The error that the open dialog shows, because it was raised there. The dialog hides the rest of the page from the
-    /// eye and from screen readers.
-    pub fn dialog_error(&self) -> Option<&Notice> {
-        let is_in_dialog =
-            self.is_notice_after_dialog && self.overlay.as_ref().is_some_and(Overlay::is_modal);
-        self.notice.as_ref().filter(|notice| notice.bad && is_in_dialog)
-    }
-
-    /// The notice, unless a dialog shows it.
-    pub fn page_notice(&self) -> Option<Notice> {
-        if self.dialog_error().is_some() { None } else { self.notice.clone() }
-    }
 }
 
 impl Context {
@@ -288,6 +234,56 @@ impl Context {
         self.stage.player.jump(self.stage.session.now());
         self.stage.reel.clear(&mut self.stage.playback);
         self.stage.filter.reset_if_cut(&self.stage.session);
+    }
+
+    /// Ages the notice by `passed` milliseconds. Returns whether it was dismissed.
+    pub fn fade(&mut self, passed: f64) -> bool {
+        self.notice_ms_left -= passed.min(200.0);
+        self.notice_ms_left <= 0.0 && self.has_fading_notice() && self.notice.take().is_some()
+    }
+
+    /// Whether there is a notice that disappears by itself.
+    fn has_fading_notice(&self) -> bool {
+        self.notice.as_ref().is_some_and(fades)
+    }
+
+    /// The text of the current notice, if it is an error.
+    pub fn refusal(&self) -> Option<String> {
+        let notice = self.notice.as_ref().filter(|notice| notice.bad)?;
+        Some(t(self.lang, notice.key, &notice.args))
+    }
+
+    /// Scans more notes for the Events tab. Returns whether any were left to scan.
+    pub fn search_events(&mut self) -> bool {
+        let names = self.session.names();
+        self.stage.filter.look(
+            &self.stage.session,
+            &Words { lang: self.lang, mode: self.stage.session.genesis().mode, topics: &names },
+        )
+    }
+
+    /// Shows an error notice and returns no effects.
+    pub fn refuse(&mut self, what: String) -> Vec<Effect> {
+        self.notify(Notice::refusal(what));
+        Vec::new()
+    }
+
+    /// The current notice.
+    pub const fn notice(&self) -> Option<&Notice> {
+        self.notice.as_ref()
+    }
+
+    /// The error that the open dialog shows, because it was raised there. The dialog hides the rest of the page from the
+    /// eye and from screen readers.
+    pub fn dialog_error(&self) -> Option<&Notice> {
+        let is_in_dialog =
+            self.is_notice_after_dialog && self.overlay.as_ref().is_some_and(Overlay::is_modal);
+        self.notice.as_ref().filter(|notice| notice.bad && is_in_dialog)
+    }
+
+    /// The notice, unless a dialog shows it.
+    pub fn page_notice(&self) -> Option<Notice> {
+        if self.dialog_error().is_some() { None } else { self.notice.clone() }
     }
 }
 

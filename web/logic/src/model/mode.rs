@@ -6,7 +6,7 @@
 
 use super::experiment::{self, Scope};
 use super::job::{Job, PlanReport};
-use super::{Model, Notice};
+use super::{Context, Model, Notice};
 use crate::i18n::words::Words;
 use crate::i18n::{actions, t, tr};
 use crate::run::session::{Plan, Session};
@@ -83,7 +83,9 @@ impl Model {
             Err(what) => self.notify(Notice::refusal(what)),
         }
     }
+}
 
+impl Context {
     /// Finishes a mode change, once the new run has caught up with the old one.
     pub(super) fn changed_mode(
         &mut self,
@@ -104,7 +106,7 @@ impl Model {
             self.session.wait(time);
             self.follow();
         }
-        self.context.notify(self.news(mode, &without, no_groups));
+        self.notify(self.news(mode, &without, no_groups));
         // In a presentation, the next press shows the fault.
         if plan.resume_time.is_none() || !self.presentation.is_on {
             self.playback.play();

@@ -4,7 +4,7 @@
 
 use super::activity::{Activity, Intent, Permissions, Profile};
 use super::saved::{SavedActivity, SavedStage};
-use super::{ActivityMsg, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
+use super::{ActivityMsg, Context, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::run::session::has_actions;
@@ -91,12 +91,6 @@ impl Model {
         model
     }
 
-    fn show_welcome(&mut self) {
-        self.reel.subject = welcome::subject();
-        self.welcome = true;
-        self.playback.play();
-    }
-
     /// Whether a first visit has done nothing to its cluster, which is then not worth keeping.
     pub fn is_untouched_welcome(&self) -> bool {
         let has_acted = if self.lacks_run {
@@ -130,11 +124,6 @@ impl Model {
             None if self.is_guided() => self.profile().section,
             None => Some(Section::Sandbox),
         }
-    }
-
-    /// Whether the page is the whiteboard, the only one that can be presented.
-    pub const fn shows_whiteboard(&self) -> bool {
-        matches!(self.context.page, Some(Page::Whiteboard(_)))
     }
 
     pub fn show_page(&mut self, page: Page) -> Vec<Effect> {
@@ -202,5 +191,18 @@ impl Model {
             self.playback.play();
         }
         vec![Effect::Save]
+    }
+}
+
+impl Context {
+    fn show_welcome(&mut self) {
+        self.reel.subject = welcome::subject();
+        self.welcome = true;
+        self.playback.play();
+    }
+
+    /// Whether the page is the whiteboard, the only one that can be presented.
+    pub const fn shows_whiteboard(&self) -> bool {
+        matches!(self.page, Some(Page::Whiteboard(_)))
     }
 }

@@ -1,6 +1,6 @@
 //! The reasons why a lesson, a challenge or a claim does not open, and what the page does about each.
 
-use super::{Effect, Model, Notice};
+use super::{Context, Effect, Model, Notice};
 
 /// Why an activity could not be opened.
 #[derive(Debug)]
@@ -20,7 +20,9 @@ impl Model {
     pub fn try_open(&mut self, open: impl FnOnce(&mut Model) -> Result<(), OpenError>) -> Vec<Effect> {
         open(self).map_or_else(|error| self.on_open_error(error), |()| vec![Effect::Save])
     }
+}
 
+impl Context {
     /// Fetches what is missing, or shows the error.
     pub fn on_open_error(&mut self, error: OpenError) -> Vec<Effect> {
         match error {

@@ -1,7 +1,9 @@
 //! The page's own state: the selection, open panels and appearance.
 
 use super::filter::FilterMsg;
-use super::{Effect, Model, Msg, Notice, Overlay, Popup, PresentMsg, Tab, Theme, WhyMsg, WidthClass};
+use super::{
+    Context, Effect, Model, Msg, Notice, Overlay, Popup, PresentMsg, Tab, Theme, WhyMsg, WidthClass,
+};
 use crate::address::Page;
 use crate::i18n::{self, Lang};
 use crate::run::select::{Ask, Selection, WindowPoint};
@@ -95,8 +97,8 @@ impl Model {
                 self.show_right(true);
             }
             PageMsg::SetLang(lang) => return self.translate(lang, PageMsg::SetLang(lang)),
-            PageMsg::SetTheme(theme) => return self.restyle(theme, self.plain),
-            PageMsg::ToggleDepth => return self.restyle(self.theme, !self.plain),
+            PageMsg::SetTheme(theme) => return self.context.restyle(theme, self.context.plain),
+            PageMsg::ToggleDepth => return self.context.restyle(self.context.theme, !self.context.plain),
             PageMsg::ToggleLetterKeys => {
                 self.has_letter_keys = !self.has_letter_keys;
                 return vec![Effect::ApplyAppearance];
@@ -110,8 +112,8 @@ impl Model {
                 self.panels.tab = tab;
             }
             PageMsg::ToggleDock => self.panels.dock_open = !self.panels.dock_open,
-            PageMsg::ToggleLeft => self.show_left(!self.shows_left()),
-            PageMsg::ToggleRight => self.show_right(!self.shows_right()),
+            PageMsg::ToggleLeft => self.context.show_left(!self.shows_left()),
+            PageMsg::ToggleRight => self.context.show_right(!self.shows_right()),
             PageMsg::WidthClass(width) => {
                 self.panels.width = width;
                 self.panels.phone_panel = None;
@@ -174,26 +176,6 @@ impl Model {
         vec![Effect::Save]
     }
 
-    /// Confirms that a text was copied, or else shows it. The share dialog already shows its link.
-    fn report_copy(&mut self, text: String, is_copied: bool) -> Vec<Effect> {
-        self.notice.take_if(|notice| notice.key == "copy.done");
-        if let Some(Overlay::Share(link)) = &self.overlay {
-            self.is_link_copied = is_copied && link.as_ref() == Some(&text);
-        } else if is_copied {
-            self.notify(Notice::good("copy.done", Vec::new()));
-        } else {
-            self.overlay = None;
-            return self.open(Overlay::Copy(text));
-        }
-        Vec::new()
-    }
-
-    fn restyle(&mut self, theme: Theme, plain: bool) -> Vec<Effect> {
-        self.theme = theme;
-        self.plain = plain;
-        vec![Effect::ApplyAppearance]
-    }
-
     /// Switches the language once the translations for everything open are loaded. Until then `retry` is deferred.
     pub fn translate(&mut self, lang: Lang, retry: impl Into<Msg>) -> Vec<Effect> {
         let words = if i18n::is_known(lang) { None } else { Some(i18n::file(lang)) };
@@ -211,33 +193,6 @@ impl Model {
         self.filter.restart();
         self.drive(|activity, cx| activity.translate(cx));
         vec![Effect::ApplyAppearance]
-    }
-
-    fn open(&mut self, overlay: Overlay) -> Vec<Effect> {
-        self.is_link_copied = false;
-        let focus = match overlay {
-            Overlay::Copy(_) => Some(Effect::Focus("copy-text")),
-            Overlay::WhatIfs => Some(Effect::Focus("overlay-close")),
-            Overlay::Search => Some(Effect::Focus("search-dialogue-input")),
-            Overlay::Until => Some(Effect::Focus("until-input")),
-            Overlay::OwnRecord(_) => Some(Effect::Focus("own-record-input")),
-            Overlay::Menu(target, at) => {
-                self.open_menu(target, at);
-                return Vec::new();
-            }
-            Overlay::Import => Some(Effect::Focus("own-paste")),
-            Overlay::Card(_) | Overlay::Hands | Overlay::Popup(..) => None,
-            Overlay::Backup | Overlay::Code | Overlay::Help | Overlay::Make | Overlay::Share(_) => {
-                Some(Effect::Focus("overlay-close"))
-            }
-        };
-        if self.overlay.as_ref() == Some(&overlay) {
-            self.overlay = None;
-            return Vec::new();
-        }
-        self.overlay = Some(overlay);
-        self.is_notice_after_dialog = false;
-        Vec::from_iter(focus)
     }
 
     pub(crate) fn asked(&mut self, ask: Ask) -> Vec<Effect> {
@@ -309,6 +264,55 @@ impl Model {
         if has_dock {
             self.panels.dock_open = show;
         }
-        self.show_right(show && (self.panels.width == WidthClass::Wide || !has_dock));
+        self.context.show_right(show && (self.panels.width == WidthClass::Wide || !has_dock));
+    }
+}
+
+impl Context {
+    /// Confirms that a text was copied, or else shows it. The share dialog already shows its link.
+    fn report_copy(&mut self, text: String, is_copied: bool) -> Vec<Effect> {
+        self.notice.take_if(|notice| notice.key == "copy.done");
+        if let Some(Overlay::Share(link)) = &self.overlay {
+            self.is_link_copied = is_copied && link.as_ref() == Some(&text);
+        } else if is_copied {
+            self.notify(Notice::good("copy.done", Vec::new()));
+        } else {
+            self.overlay = None;
+            return self.open(Overlay::Copy(text));
+        }
+        Vec::new()
+    }
+
+    fn restyle(&mut self, theme: Theme, plain: bool) -> Vec<Effect> {
+        self.theme = theme;
+        self.plain = plain;
+        vec![Effect::ApplyAppearance]
+    }
+
+    fn open(&mut self, overlay: Overlay) -> Vec<Effect> {
+        self.is_link_copied = false;
+        let focus = match overlay {
+            Overlay::Copy(_) => Some(Effect::Focus("copy-text")),
+            Overlay::WhatIfs => Some(Effect::Focus("overlay-close")),
+            Overlay::Search => Some(Effect::Focus("search-dialogue-input")),
+            Overlay::Until => Some(Effect::Focus("until-input")),
+            Overlay::OwnRecord(_) => Some(Effect::Focus("own-record-input")),
+            Overlay::Menu(target, at) => {
+                self.open_menu(target, at);
+                return Vec::new();
+            }
+            Overlay::Import => Some(Effect::Focus("own-paste")),
+            Overlay::Card(_) | Overlay::Hands | Overlay::Popup(..) => None,
+            Overlay::Backup | Overlay::Code | Overlay::Help | Overlay::Make | Overlay::Share(_) => {
+                Some(Effect::Focus("overlay-close"))
+            }
+        };
+        if self.overlay.as_ref() == Some(&overlay) {
+            self.overlay = None;
+            return Vec::new();
+        }
+        self.overlay = Some(overlay);
+        self.is_notice_after_dialog = false;
+        Vec::from_iter(focus)
     }
 }

@@ -1,7 +1,7 @@
 //! The panels around the stage: the sidebar on the left, the inspector on the right, and the dock.
 
 use super::activity::Rank;
-use super::{Model, PhonePanel, Tab, WidthClass};
+use super::{Context, Model, PhonePanel, Tab, WidthClass};
 use serde::{Deserialize, Serialize};
 
 /// Which panels are open.
@@ -53,7 +53,9 @@ impl Model {
                 self.panels.phone_panel == Some(PhonePanel::Right)
             }
     }
+}
 
+impl Context {
     /// Shows or hides the left panel, beside the stage or over it.
     pub(super) fn show_left(&mut self, show: bool) {
         match self.panels.width {

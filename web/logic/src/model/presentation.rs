@@ -135,15 +135,6 @@ impl Model {
         !is_on && ended_at.is_some() && *ended_at == self.place()
     }
 
-    /// Returns whether a presentation must not start, and if so tells the user. It would suspend graded homework.
-    pub fn maybe_refuse_presenting(&mut self) -> bool {
-        let is_refused = self.coursework.is_in_course_system && !self.presentation.is_on;
-        if is_refused {
-            self.notify(Notice::bad("scorm.no-presenting", Vec::new()));
-        }
-        is_refused
-    }
-
     pub(crate) fn update_present(&mut self, msg: PresentMsg) -> Vec<Effect> {
         if matches!(msg, PresentMsg::Toggle) && self.maybe_refuse_presenting() {
             return Vec::new();
@@ -197,24 +188,6 @@ impl Model {
         }
     }
 
-    pub fn begin_lecture(&mut self) -> Vec<Effect> {
-        let before = SavedPanels {
-            left: self.panels.left_open,
-            right: self.panels.right_open,
-            dock: self.panels.dock_open,
-            tab: self.panels.tab,
-            sheet: self.panels.phone_panel,
-            plain: self.plain,
-        };
-        self.presentation.lecture = Lecture { before: Some(before), ..Lecture::default() };
-        self.presentation.is_on = true;
-        self.welcome = false;
-        self.overlay = None;
-        self.panels.phone_panel = None;
-        self.notice = None;
-        vec![Effect::ApplyAppearance]
-    }
-
     pub fn end_lecture(&mut self) -> Vec<Effect> {
         let lecture = std::mem::take(&mut self.presentation.lecture);
         self.presentation.is_on = false;
@@ -237,24 +210,6 @@ impl Model {
     pub fn question_for_room(&self) -> Caption {
         let question = self.words(|words| caption::from_key(words, "prompt.ask", &[], &[]));
         Caption { why: experiment::records_at_stake(self).unwrap_or(question.why), ..question }
-    }
-
-    /// The index of the cue that is being presented.
-    pub fn cue_index(&self) -> Option<usize> {
-        self.presentation.plan.as_ref().map(|plan| plan.index)
-    }
-
-    /// Whether a class waits for its plan after a reload.
-    pub fn awaits_plan(&self) -> bool {
-        self.presentation.plan.as_ref().is_some_and(|plan| plan.cues.is_empty())
-    }
-
-    /// Returns to the plan's editor when the presentation ends.
-    pub(crate) fn end_class(&mut self) {
-        if let Some(plan) = self.presentation.plan.take() {
-            self.page = Some(Page::Plan(plan.address));
-            self.playback.pause();
-        }
     }
 
     /// Shows the next or the previous cue, if there is one.
@@ -297,5 +252,50 @@ impl Context {
     /// Whether this key of the remote leads through the plan. The space bar plays, unless a slide is shown.
     pub fn turns_cue(&self, pressed: &TimeMsg) -> bool {
         self.cue().is_some() && (*pressed != TimeMsg::Toggle || self.shows_slide())
+    }
+
+    /// Returns whether a presentation must not start, and if so tells the user. It would suspend graded homework.
+    pub fn maybe_refuse_presenting(&mut self) -> bool {
+        let is_refused = self.coursework.is_in_course_system && !self.presentation.is_on;
+        if is_refused {
+            self.notify(Notice::bad("scorm.no-presenting", Vec::new()));
+        }
+        is_refused
+    }
+
+    pub fn begin_lecture(&mut self) -> Vec<Effect> {
+        let before = SavedPanels {
+            left: self.panels.left_open,
+            right: self.panels.right_open,
+            dock: self.panels.dock_open,
+            tab: self.panels.tab,
+            sheet: self.panels.phone_panel,
+            plain: self.plain,
+        };
+        self.presentation.lecture = Lecture { before: Some(before), ..Lecture::default() };
+        self.presentation.is_on = true;
+        self.welcome = false;
+        self.overlay = None;
+        self.panels.phone_panel = None;
+        self.notice = None;
+        vec![Effect::ApplyAppearance]
+    }
+
+    /// The index of the cue that is being presented.
+    pub fn cue_index(&self) -> Option<usize> {
+        self.presentation.plan.as_ref().map(|plan| plan.index)
+    }
+
+    /// Whether a class waits for its plan after a reload.
+    pub fn awaits_plan(&self) -> bool {
+        self.presentation.plan.as_ref().is_some_and(|plan| plan.cues.is_empty())
+    }
+
+    /// Returns to the plan's editor when the presentation ends.
+    pub(crate) fn end_class(&mut self) {
+        if let Some(plan) = self.presentation.plan.take() {
+            self.page = Some(Page::Plan(plan.address));
+            self.playback.pause();
+        }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The new run keeps what the user has set in the picture, so that a menu entry changes only what it names.
 
-use super::{ActMsg, Model, Notice};
+use super::{ActMsg, Context, Model, Notice};
 use crate::run::sending::is_send;
 use crate::run::session::{COMMIT_SPAN, Session};
 use kraftscope_core::account::notes_after;
@@ -82,34 +82,6 @@ impl Model {
         }
     }
 
-    /// The cluster with the partitions, `acks`, rates and topic settings that it has at the cursor.
-    pub fn current_genesis(&self) -> Genesis {
-        let mut genesis = self.session.genesis().clone();
-        genesis.settings.set_semantics(Semantics::Current);
-        let view = self.session.view();
-        for topic in &mut genesis.topics {
-            let Some(last) = view.partitions.iter().rfind(|row| row.topic == topic.name) else { continue };
-            topic.partitions = last.partition.partition + 1;
-            // A Raft group has no ISR. A value that has not changed keeps following the setting.
-            let configured = topic.min_insync_replicas.unwrap_or(genesis.settings.min_insync_replicas);
-            if last.min_isr > 0 && last.min_isr != configured {
-                topic.min_insync_replicas = Some(last.min_isr);
-            }
-            if last.unclean_election || topic.unclean_leader_election_enable.is_some() {
-                topic.unclean_leader_election_enable = Some(last.unclean_election);
-            }
-        }
-        for (spec, producer) in genesis.producers.iter_mut().zip(&view.producers) {
-            if producer.health != Health::Down {
-                if producer.acks != spec.acks_with(&genesis.settings) {
-                    spec.acks = Some(producer.acks);
-                }
-                spec.interval = producer.interval;
-            }
-        }
-        genesis
-    }
-
     fn begin_in(&mut self, genesis: Genesis, scene: Subject, notice: Notice) -> Option<()> {
         self.begin(genesis);
         if self.refusal().is_some() {
@@ -141,6 +113,48 @@ impl Model {
         Some(())
     }
 
+    /// Lets the group commit its first record, and crashes the member that reads the next one.
+    fn crash_member(&mut self, group: Text) -> Option<()> {
+        self.context.stage.session.seek_time(self.context.stage.session.now() + COMMIT_SPAN);
+        self.follow();
+        let view = self.session.view();
+        let owner = view.consumers.iter().find(|it| it.group == Some(group) && !it.positions.is_empty())?;
+        let notice = self.notice.take()?;
+        self.on_act(ActMsg::CrashBeforeCommit(owner.id));
+        self.notify(notice);
+        Some(())
+    }
+}
+
+impl Context {
+    /// The cluster with the partitions, `acks`, rates and topic settings that it has at the cursor.
+    pub fn current_genesis(&self) -> Genesis {
+        let mut genesis = self.session.genesis().clone();
+        genesis.settings.set_semantics(Semantics::Current);
+        let view = self.session.view();
+        for topic in &mut genesis.topics {
+            let Some(last) = view.partitions.iter().rfind(|row| row.topic == topic.name) else { continue };
+            topic.partitions = last.partition.partition + 1;
+            // A Raft group has no ISR. A value that has not changed keeps following the setting.
+            let configured = topic.min_insync_replicas.unwrap_or(genesis.settings.min_insync_replicas);
+            if last.min_isr > 0 && last.min_isr != configured {
+                topic.min_insync_replicas = Some(last.min_isr);
+            }
+            if last.unclean_election || topic.unclean_leader_election_enable.is_some() {
+                topic.unclean_leader_election_enable = Some(last.unclean_election);
+            }
+        }
+        for (spec, producer) in genesis.producers.iter_mut().zip(&view.producers) {
+            if producer.health != Health::Down {
+                if producer.acks != spec.acks_with(&genesis.settings) {
+                    spec.acks = Some(producer.acks);
+                }
+                spec.interval = producer.interval;
+            }
+        }
+        genesis
+    }
+
     /// A send that names the partition which its records went to. Without a key, another run would choose differently.
     fn to_same_partition(&self, done: &Intervention) -> Action {
         let mut action = done.action;
@@ -157,18 +171,6 @@ impl Model {
             });
         }
         action
-    }
-
-    /// Lets the group commit its first record, and crashes the member that reads the next one.
-    fn crash_member(&mut self, group: Text) -> Option<()> {
-        self.context.stage.session.seek_time(self.context.stage.session.now() + COMMIT_SPAN);
-        self.follow();
-        let view = self.session.view();
-        let owner = view.consumers.iter().find(|it| it.group == Some(group) && !it.positions.is_empty())?;
-        let notice = self.notice.take()?;
-        self.on_act(ActMsg::CrashBeforeCommit(owner.id));
-        self.notify(notice);
-        Some(())
     }
 }
 

@@ -127,37 +127,9 @@ impl Model {
         vec![Effect::Save]
     }
 
-    /// Shows a notice that lists the supported file types.
-    pub fn reject_files(&mut self) -> Vec<Effect> {
-        self.notify(Notice::bad("files.foreign", Vec::new()));
-        Vec::new()
-    }
-
-    /// Says why something is not simulated, if there is such a gap. Returns whether there is.
-    pub(super) fn refuses(&mut self, gap: Option<Gap>) -> bool {
-        let Some((key, args)) = gap.and_then(text_of_gap) else { return false };
-        self.notify(Notice::bad(key, args));
-        true
-    }
-
     /// What the stage shows, as text.
     pub fn text(&self) -> String {
         self.activity.text(self)
-    }
-
-    pub fn run_text(&self) -> String {
-        self.stage.text()
-    }
-
-    /// Warns that the browser cannot store anything, and offers to save the work to a file.
-    pub fn warn_not_stored(&mut self) {
-        let not_stored = Notice::bad("notice.not-kept", Vec::new());
-        self.notify(not_stored.with_button("task.save", PageMsg::Open(Overlay::Backup)));
-    }
-
-    pub fn not_loaded(&mut self, what: String) -> Vec<Effect> {
-        self.notify(Notice::bad("notice.not-loaded", vec![("what", what)]));
-        Vec::new()
     }
 
     /// Starts a healthy cluster in the scene that is on the stage, if the new cluster has that scene.
@@ -237,23 +209,6 @@ impl Model {
             }
             Err(what) => self.notify(Notice::refusal(what)),
         }
-    }
-
-    /// Finishes up after a plan has been applied.
-    pub(crate) fn followed(&mut self, plan: &Plan, then: PlanReport) {
-        let impossible = &plan.impossible;
-        self.follow();
-        match then {
-            PlanReport::Mode(mode, origin, no_groups) => self.changed_mode(mode, origin, plan, no_groups),
-            PlanReport::Count => {
-                let key =
-                    if impossible.is_empty() { "notice.same-plan" } else { "notice.same-plan.impossible" };
-                let seed = self.session.genesis().seed.to_string();
-                let args = vec![("seed", seed), ("n", impossible.len().to_string())];
-                self.notify(Notice::good(key, args).with_way_back());
-            }
-        }
-        self.report_gap(0);
     }
 
     /// Shows another run and keeps the previous one.
@@ -347,6 +302,51 @@ impl Context {
         self.stage.reel.clear(&mut self.stage.playback);
         self.playback.change_run();
         self.why = None;
+    }
+
+    /// Shows a notice that lists the supported file types.
+    pub fn reject_files(&mut self) -> Vec<Effect> {
+        self.notify(Notice::bad("files.foreign", Vec::new()));
+        Vec::new()
+    }
+
+    /// Says why something is not simulated, if there is such a gap. Returns whether there is.
+    pub(super) fn refuses(&mut self, gap: Option<Gap>) -> bool {
+        let Some((key, args)) = gap.and_then(text_of_gap) else { return false };
+        self.notify(Notice::bad(key, args));
+        true
+    }
+
+    pub fn run_text(&self) -> String {
+        self.stage.text()
+    }
+
+    /// Warns that the browser cannot store anything, and offers to save the work to a file.
+    pub fn warn_not_stored(&mut self) {
+        let not_stored = Notice::bad("notice.not-kept", Vec::new());
+        self.notify(not_stored.with_button("task.save", PageMsg::Open(Overlay::Backup)));
+    }
+
+    pub fn not_loaded(&mut self, what: String) -> Vec<Effect> {
+        self.notify(Notice::bad("notice.not-loaded", vec![("what", what)]));
+        Vec::new()
+    }
+
+    /// Finishes up after a plan has been applied.
+    pub(crate) fn followed(&mut self, plan: &Plan, then: PlanReport) {
+        let impossible = &plan.impossible;
+        self.follow();
+        match then {
+            PlanReport::Mode(mode, origin, no_groups) => self.changed_mode(mode, origin, plan, no_groups),
+            PlanReport::Count => {
+                let key =
+                    if impossible.is_empty() { "notice.same-plan" } else { "notice.same-plan.impossible" };
+                let seed = self.session.genesis().seed.to_string();
+                let args = vec![("seed", seed), ("n", impossible.len().to_string())];
+                self.notify(Notice::good(key, args).with_way_back());
+            }
+        }
+        self.report_gap(0);
     }
 }
 

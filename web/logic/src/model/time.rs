@@ -147,15 +147,6 @@ impl Model {
         experiment::last_result(self).filter(|result| result.event > self.session.event())
     }
 
-    /// Goes to a row of the list of events, which the Why card then explains.
-    fn seek_note(&mut self, event: StepId, note: u64) {
-        self.asked = Some((event, note));
-        self.hold(|model| model.session.seek(event));
-        if self.why.is_some() {
-            self.set_why(Some(Query::STEP));
-        }
-    }
-
     /// Computes these lines, rewinds, and plays them.
     pub fn watch(&mut self, lines: &[String]) {
         if !self.play_script(lines, |cx| cx.session.event()) {
@@ -176,13 +167,6 @@ impl Model {
     pub(crate) fn watched(&mut self) {
         self.playback.finish();
         self.deliver_reports();
-    }
-
-    /// Pauses at once, even in the middle of a beat. A live cluster keeps running for its clients.
-    pub fn freeze(&mut self) {
-        if !self.session.follows() {
-            self.playback.interrupt();
-        }
     }
 
     fn forward(&mut self) {
@@ -261,16 +245,6 @@ impl Model {
         } else {
             self.follow();
         }
-    }
-
-    /// Whether the picture is moving, or about to.
-    pub fn is_moving(&self) -> bool {
-        !self.playback.is_still() || self.player.is_gliding()
-    }
-
-    /// Whether the clock advances, through playback or a step of one event.
-    fn clock_moves(&self) -> bool {
-        self.playback.is_playing() || self.player.is_gliding()
     }
 
     /// Whether the model changes as time passes, without any message.
@@ -370,5 +344,31 @@ impl Context {
         self.playback.pause();
         travel(self);
         self.follow();
+    }
+
+    /// Goes to a row of the list of events, which the Why card then explains.
+    fn seek_note(&mut self, event: StepId, note: u64) {
+        self.asked = Some((event, note));
+        self.hold(|model| model.session.seek(event));
+        if self.why.is_some() {
+            self.set_why(Some(Query::STEP));
+        }
+    }
+
+    /// Pauses at once, even in the middle of a beat. A live cluster keeps running for its clients.
+    pub fn freeze(&mut self) {
+        if !self.session.follows() {
+            self.playback.interrupt();
+        }
+    }
+
+    /// Whether the picture is moving, or about to.
+    pub fn is_moving(&self) -> bool {
+        !self.playback.is_still() || self.player.is_gliding()
+    }
+
+    /// Whether the clock advances, through playback or a step of one event.
+    fn clock_moves(&self) -> bool {
+        self.playback.is_playing() || self.player.is_gliding()
     }
 }

@@ -1,7 +1,7 @@
 //! *See as*: the node from whose point of view the stage is drawn, and the search for the moment when it finds out.
 
 use super::job::Job;
-use super::{ActMsg, Effect, Model};
+use super::{ActMsg, Context, Effect, Model};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::Replay;
 use kraftscope_core::id::{NodeId, StepId};
@@ -136,20 +136,6 @@ impl Model {
         differences
     }
 
-    /// The result of the last search, until the cursor or the point of view changes.
-    pub fn discovery(&self) -> Option<Discovery> {
-        self.discovery.filter(|(situation, _)| *situation == self.situation()).map(|(_, discovery)| discovery)
-    }
-
-    fn situation(&self) -> Situation {
-        Situation {
-            viewpoint: self.viewpoint,
-            subject: self.subject(),
-            past: self.session.past(),
-            event: self.session.event(),
-        }
-    }
-
     /// The last event that the cursor may move to, unless the run is free.
     fn search_limit(&self) -> Option<StepId> {
         if self.is_recording() {
@@ -164,29 +150,6 @@ impl Model {
     /// Whether there is a future to search.
     pub fn may_look_ahead(&self) -> bool {
         self.search_limit().is_none_or(|limit| limit > self.session.event())
-    }
-
-    /// The repair that is most likely to let news reach `node`.
-    pub fn remedy(&self, node: NodeId) -> Option<Action> {
-        let sim = self.session.history().sim();
-        let view = self.session.view();
-        let revive = |id| match sim.world().health(id) {
-            Health::Paused => Some(Action::Resume(id)),
-            Health::Down => Some(Action::Start(id)),
-            Health::Up => None,
-        };
-        let mut broken = view.links.iter().filter(|link| link.cut || link.loss > 0);
-        if sim.world().health(node) != Health::Up {
-            revive(node)
-        } else if broken.clone().next().is_none() {
-            let servers =
-                sim.world().slots.iter().filter(|slot| !slot.id.is_client() && slot.incarnation.0 > 0);
-            servers.map(|slot| slot.id).find_map(revive)
-        } else if broken.all(|link| link.loss == 0 && [link.from, link.to].contains(&node)) {
-            Some(Action::Rejoin(node))
-        } else {
-            Some(Action::HealAll)
-        }
     }
 
     fn find_out(&mut self) {
@@ -247,6 +210,45 @@ impl Model {
             }
         }
         None
+    }
+}
+
+impl Context {
+    /// The result of the last search, until the cursor or the point of view changes.
+    pub fn discovery(&self) -> Option<Discovery> {
+        self.discovery.filter(|(situation, _)| *situation == self.situation()).map(|(_, discovery)| discovery)
+    }
+
+    fn situation(&self) -> Situation {
+        Situation {
+            viewpoint: self.viewpoint,
+            subject: self.subject(),
+            past: self.session.past(),
+            event: self.session.event(),
+        }
+    }
+
+    /// The repair that is most likely to let news reach `node`.
+    pub fn remedy(&self, node: NodeId) -> Option<Action> {
+        let sim = self.session.history().sim();
+        let view = self.session.view();
+        let revive = |id| match sim.world().health(id) {
+            Health::Paused => Some(Action::Resume(id)),
+            Health::Down => Some(Action::Start(id)),
+            Health::Up => None,
+        };
+        let mut broken = view.links.iter().filter(|link| link.cut || link.loss > 0);
+        if sim.world().health(node) != Health::Up {
+            revive(node)
+        } else if broken.clone().next().is_none() {
+            let servers =
+                sim.world().slots.iter().filter(|slot| !slot.id.is_client() && slot.incarnation.0 > 0);
+            servers.map(|slot| slot.id).find_map(revive)
+        } else if broken.all(|link| link.loss == 0 && [link.from, link.to].contains(&node)) {
+            Some(Action::Rejoin(node))
+        } else {
+            Some(Action::HealAll)
+        }
     }
 }
 

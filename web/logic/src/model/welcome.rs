@@ -1,7 +1,7 @@
 //! The first screen's story of three presses. It continues where its keyframes are (`static/welcome.js`), so that
 //! nothing jumps when the simulator starts.
 
-use super::{ActMsg, Model};
+use super::{ActMsg, Context, Model};
 use crate::i18n::caption::Caption;
 use crate::run::reel::Timing;
 use kraftscope_core::beats::Kind;
@@ -26,11 +26,6 @@ pub struct Playback {
 }
 
 impl Model {
-    /// What the red button does.
-    pub fn suggestion(&self) -> Option<Suggestion> {
-        Suggestion::after(self.session.history(), &self.session.view())
-    }
-
     /// Does that. An earlier press gets its result first, because each part of the story needs the one before.
     pub(super) fn follow_suggestion(&mut self) {
         if !self.session.shown_interventions().is_empty() {
@@ -47,33 +42,6 @@ impl Model {
             self.show_scene(suggestion.subject());
             self.act(&[suggestion.action()]);
             self.playback.play();
-        }
-    }
-
-    fn result_of_press(&self) -> Option<Caption> {
-        self.words(|words| welcome::ending(self.session.history(), &self.session.view(), words))
-    }
-
-    /// The result of the latest press, once the beats that lead to it have had their captions.
-    pub(super) fn welcome_ending(&self) -> Option<Caption> {
-        let is_step =
-            |kind: Kind| kind.is_traffic() || matches!(kind, Kind::Leader | Kind::Isr | Kind::Activate);
-        if !self.welcome || self.reel.shot().is_some_and(|shot| is_step(shot.beat.kind)) {
-            return None;
-        }
-        self.result_of_press()
-    }
-
-    /// Starts the old controller after the last ending, so that the visitor inherits a healthy cluster.
-    pub(super) fn restart_controller(&mut self) {
-        let down =
-            self.session.view().controllers.iter().find(|it| it.health == Health::Down).map(|it| it.id);
-        if let Some(controller) = down
-            && self.session.event() == self.session.end()
-            && self.result_of_press().is_some()
-            && self.context.stage.session.act(self.position().time, &[Action::Start(controller)]).is_ok()
-        {
-            self.session.join_last_actions();
         }
     }
 
@@ -103,6 +71,40 @@ impl Model {
         self.reel.hold((playback.millis - motion).max(0.0));
         self.session.arrive();
         if playback.is_playing { self.playback.play() } else { self.playback.interrupt() }
+    }
+}
+
+impl Context {
+    /// What the red button does.
+    pub fn suggestion(&self) -> Option<Suggestion> {
+        Suggestion::after(self.session.history(), &self.session.view())
+    }
+
+    fn result_of_press(&self) -> Option<Caption> {
+        self.words(|words| welcome::ending(self.session.history(), &self.session.view(), words))
+    }
+
+    /// The result of the latest press, once the beats that lead to it have had their captions.
+    pub(super) fn welcome_ending(&self) -> Option<Caption> {
+        let is_step =
+            |kind: Kind| kind.is_traffic() || matches!(kind, Kind::Leader | Kind::Isr | Kind::Activate);
+        if !self.welcome || self.reel.shot().is_some_and(|shot| is_step(shot.beat.kind)) {
+            return None;
+        }
+        self.result_of_press()
+    }
+
+    /// Starts the old controller after the last ending, so that the visitor inherits a healthy cluster.
+    pub(super) fn restart_controller(&mut self) {
+        let down =
+            self.session.view().controllers.iter().find(|it| it.health == Health::Down).map(|it| it.id);
+        if let Some(controller) = down
+            && self.session.event() == self.session.end()
+            && self.result_of_press().is_some()
+            && self.stage.session.act(self.position().time, &[Action::Start(controller)]).is_ok()
+        {
+            self.session.join_last_actions();
+        }
     }
 }
 

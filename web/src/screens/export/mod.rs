@@ -158,7 +158,7 @@ fn save(name: &str, bytes: Vec<u8>, cx: &mut Context<'_>) {
 /// Exports the sequence that the page would show, and so nothing that it keeps secret.
 fn export_sequence(format: &'static str, cx: &mut Context<'_>) {
     let Some(shown) = cx.model.sequence() else {
-        return cx.model.taken(Err(tr(cx.model.lang, "sequence.empty")));
+        return cx.model.context.taken(Err(tr(cx.model.context.lang, "sequence.empty")));
     };
     let (name, text) = match format {
         "sequence.mermaid" => ("kraftscope-sequence.mmd", sequence::mermaid(std::slice::from_ref(&*shown))),

@@ -341,7 +341,7 @@ fn challenge_named(
     retry: impl Into<Msg>,
 ) -> Result<(Challenge, ChallengeText), OpenError> {
     let retry = retry.into();
-    model.text_of(coursework::challenges_file(model.lang), retry.clone())?;
+    model.context.text_of(coursework::challenges_file(model.context.lang), retry.clone())?;
     let groups = model.challenges();
     let names = || groups.iter().flat_map(|group| &group.challenges).map(|known| known.name.as_str());
     // A truncated link may still identify the challenge.

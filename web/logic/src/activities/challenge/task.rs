@@ -298,7 +298,7 @@ pub(super) fn task_words(
     retry: impl Into<Msg>,
 ) -> Result<ChallengeText, OpenError> {
     if !task.challenge.is_empty() {
-        model.text_of(coursework::challenges_file(model.lang), retry)?;
+        model.context.text_of(coursework::challenges_file(model.context.lang), retry)?;
     }
     let is_known =
         model.challenges().iter().flat_map(|group| &group.challenges).any(|own| own.name == task.challenge);

@@ -101,7 +101,7 @@ impl ActivityMsg for ClaimMsg {
 
 fn open_claim(model: &mut Model, name: &str) -> Result<(), OpenError> {
     let again = ClaimMsg::Open(name.to_owned());
-    let all = model.text_of(claims_file(model.lang), again.clone())?;
+    let all = model.context.text_of(claims_file(model.context.lang), again.clone())?;
     let open = ClaimState::find(name, &all).filter(|open| open.shown().is_some());
     let Some(open) = open else { return Err(OpenError::Unknown(name.to_owned())) };
     let run = open.shown().map(|shown| format!("claims/{}.txt", shown.name)).unwrap_or_default();
@@ -122,7 +122,7 @@ pub(crate) fn restore(
     stage: SavedStage,
     again: Msg,
 ) -> Result<(), OpenError> {
-    let all = model.text_of(claims_file(model.lang), again)?;
+    let all = model.context.text_of(claims_file(model.context.lang), again)?;
     let open = ClaimState::find(&name, &all).ok_or(OpenError::Unknown(name))?;
     model.enter(open, stage.session().map_err(OpenError::Invalid)?);
     model.show_fitting_scene(&[]);

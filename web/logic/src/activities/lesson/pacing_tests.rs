@@ -332,7 +332,7 @@ fn a_lesson_with_a_skipped_task_is_not_done_until_the_task_is() {
     press(&mut later);
     attempt(&mut later, "start broker-2");
     press(&mut later);
-    later.add_record(state(&later).record());
+    later.context.add_record(state(&later).record());
     assert_eq!(later.state_of("04-isr"), State::Done);
 }
 

@@ -91,7 +91,7 @@ pub fn is_withheld(model: &Model, name: &str) -> bool {
 pub(super) fn load(model: &mut Model, name: &str, card: usize, retry: Msg) -> Result<LessonState, OpenError> {
     let source = Source::named(name).ok_or_else(|| OpenError::Unknown(name.to_owned()))?;
     let origin = Origin { source, card };
-    if let Some(fetches) = model.fetch(origin.files(model.lang), retry) {
+    if let Some(fetches) = model.context.fetch(origin.files(model.context.lang), retry) {
         return Err(OpenError::AssetsMissing(fetches));
     }
     let text = origin.text(model).ok_or_else(|| OpenError::Unknown(origin.place().to_string()))?;

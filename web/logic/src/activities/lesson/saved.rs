@@ -94,7 +94,7 @@ impl SavedLesson {
         match (&self.own, Chapter::named(&self.chapter)) {
             (Some(text), _) => {
                 if self.has_terms {
-                    model.text_of(glossary_file(model.lang), again)?;
+                    model.context.text_of(glossary_file(model.context.lang), again)?;
                 }
                 let terms = if self.has_terms { model.terms() } else { Vec::new() };
                 LessonState::open(Chapter::OWN, text, terms).map_err(OpenError::Invalid)

@@ -265,11 +265,11 @@ fn suppose(model: &mut Model, assumption: Assumption) -> Vec<Effect> {
         } else {
             "what-if.impossible"
         };
-        return model.refuse(tr(model.lang, key));
+        return model.context.refuse(tr(model.context.lang, key));
     }
     match start_what_if(model, assumption) {
         Ok(()) => vec![Effect::Focus(CAPTION)],
-        Err(key) => model.refuse(tr(model.lang, key)),
+        Err(key) => model.context.refuse(tr(model.context.lang, key)),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Which beats are played, and which are folded into the time between them.
 
-use crate::model::Model;
 use crate::model::experiment::{self, Scope};
+use crate::model::{Context, Model};
 use kraftscope_core::account::{self, HORIZON};
 use kraftscope_core::beats::{Beat, Finder, Kind, Position, Stretch};
 use kraftscope_core::time::Span;
@@ -52,6 +52,18 @@ impl Model {
         }
     }
 
+    /// A lesson, a comparison and an exercise choose their own beats. The first screen continues its keyframes.
+    pub(in crate::model) fn find_key_records(&mut self) {
+        let is_scripted = self.is_guided()
+            && self.excursion.is_none()
+            && !matches!(experiment::scope(self), Some(Scope::Challenge(_) | Scope::Solved));
+        if !self.welcome && !self.is_comparing() && !is_scripted {
+            self.session.find_key_records();
+        }
+    }
+}
+
+impl Context {
     /// Where the beats of the excursion end, if it skips the rest.
     pub(super) fn skips_from(&self) -> Option<Position> {
         self.excursion.as_ref()?.skips_from
@@ -75,15 +87,5 @@ impl Model {
         });
         let is_short = |row: &PartitionView| (1..row.replicas.len()).contains(&row.isr.len());
         has_healed && self.followed.is_none() && self.session.view().partitions.iter().any(is_short)
-    }
-
-    /// A lesson, a comparison and an exercise choose their own beats. The first screen continues its keyframes.
-    pub(in crate::model) fn find_key_records(&mut self) {
-        let is_scripted = self.is_guided()
-            && self.excursion.is_none()
-            && !matches!(experiment::scope(self), Some(Scope::Challenge(_) | Scope::Solved));
-        if !self.welcome && !self.is_comparing() && !is_scripted {
-            self.session.find_key_records();
-        }
     }
 }

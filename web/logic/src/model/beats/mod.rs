@@ -83,14 +83,6 @@ impl Model {
         causes
     }
 
-    /// Brings the cluster beside the run to the run's time.
-    pub fn follow_beside(&mut self) {
-        self.beside = self
-            .beside
-            .take()
-            .and_then(|it| it.follow(&self.session, &self.player, &self.playback, self.subject()));
-    }
-
     /// The indicators that the open activity hides. The first screen hides those that need an explanation.
     pub fn hidden(&self) -> Rc<Vec<Sign>> {
         if self.welcome {
@@ -98,70 +90,6 @@ impl Model {
         }
         let of_excursion = self.excursion.as_ref().map(|excursion| &excursion.hidden);
         of_excursion.or(self.profile().hidden).cloned().unwrap_or_default()
-    }
-
-    /// Shows the logs of a run that starts from a drawing, unless a close-up is open. Returns whether it is such a run.
-    pub(super) fn show_drawn_logs(&mut self) -> bool {
-        let is_drawn = self.session.drawn_start().is_some();
-        if is_drawn && self.subject() == Subject::Cluster {
-            self.show_scene(Subject::Partition(TopicPartition::default()));
-            self.zoomed = false;
-        }
-        is_drawn
-    }
-
-    /// The close-up of `target`, if it has one.
-    pub fn scene_of(&self, target: Selection) -> Option<Subject> {
-        let view = self.session.view();
-        match target {
-            Selection::Partition(partition) => Some(Subject::Partition(partition)),
-            Selection::Group(group) => Some(Subject::Group(group)),
-            Selection::Node(node) if matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper) => {
-                Some(Subject::Quorum)
-            }
-            Selection::Replica { partition, broker } | Selection::Record { partition, broker, .. } => {
-                let leads = view
-                    .partitions
-                    .iter()
-                    .any(|row| row.partition == partition && row.leader == Some(broker));
-                Some(if leads { Subject::Log(partition) } else { Subject::Partition(partition) })
-            }
-            _ => None,
-        }
-    }
-
-    /// Opens the scene that suits a challenge with these goals, or a claim, which has no goals.
-    pub fn show_fitting_scene(&mut self, goals: &[String]) {
-        let names = self.session.names();
-        let is_named =
-            |word: &str| goals.iter().any(|goal| goal.split_whitespace().any(|other| other == word));
-        let view = self.session.view();
-        let named: Vec<_> =
-            Subject::Logs.partitions(&view).filter(|row| is_named(&names.show(row.partition))).collect();
-        let subject = match named.as_slice() {
-            _ if goals.is_empty() => choice::for_claim(self.session.history(), &view),
-            [] if goals.iter().any(|goal| goal.contains("controller")) => Subject::Quorum,
-            _ if is_named("controller") => Subject::Cluster,
-            [row] if view.groups.is_empty() => Subject::Partition(row.partition),
-            _ => choice::whole(&view),
-        };
-        self.show_scene(subject);
-        self.zoomed = false;
-    }
-
-    fn position_of(&self, event: StepId) -> Position {
-        Position { event, time: self.session.history().time_of(event).unwrap_or_default() }
-    }
-
-    /// Whether both playback and a step advance by beats.
-    pub(super) fn moves_by_beats(&self) -> bool {
-        self.step == StepSize::Beat && matches!(self.player.pace, Pace::Beats(_))
-    }
-
-    /// Whether the beat player, rather than the clock, is driving the run.
-    pub fn plays_beats(&self) -> bool {
-        let by_choice = matches!(self.player.pace, Pace::Beats(_)) && self.player.loop_range.is_none();
-        self.playback.is_stepping() || (self.playback.is_playing() && by_choice)
     }
 
     /// Advances by `wall` milliseconds. Returns whether the page must be redrawn.
@@ -417,6 +345,78 @@ impl Context {
 
     pub fn position(&self) -> Position {
         Position { event: self.session.event(), time: self.player.time().max(self.session.now()) }
+    }
+
+    /// Brings the cluster beside the run to the run's time.
+    pub fn follow_beside(&mut self) {
+        self.beside = self
+            .beside
+            .take()
+            .and_then(|it| it.follow(&self.session, &self.player, &self.playback, self.subject()));
+    }
+
+    /// Shows the logs of a run that starts from a drawing, unless a close-up is open. Returns whether it is such a run.
+    pub(super) fn show_drawn_logs(&mut self) -> bool {
+        let is_drawn = self.session.drawn_start().is_some();
+        if is_drawn && self.subject() == Subject::Cluster {
+            self.show_scene(Subject::Partition(TopicPartition::default()));
+            self.zoomed = false;
+        }
+        is_drawn
+    }
+
+    /// The close-up of `target`, if it has one.
+    pub fn scene_of(&self, target: Selection) -> Option<Subject> {
+        let view = self.session.view();
+        match target {
+            Selection::Partition(partition) => Some(Subject::Partition(partition)),
+            Selection::Group(group) => Some(Subject::Group(group)),
+            Selection::Node(node) if matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper) => {
+                Some(Subject::Quorum)
+            }
+            Selection::Replica { partition, broker } | Selection::Record { partition, broker, .. } => {
+                let leads = view
+                    .partitions
+                    .iter()
+                    .any(|row| row.partition == partition && row.leader == Some(broker));
+                Some(if leads { Subject::Log(partition) } else { Subject::Partition(partition) })
+            }
+            _ => None,
+        }
+    }
+
+    /// Opens the scene that suits a challenge with these goals, or a claim, which has no goals.
+    pub fn show_fitting_scene(&mut self, goals: &[String]) {
+        let names = self.session.names();
+        let is_named =
+            |word: &str| goals.iter().any(|goal| goal.split_whitespace().any(|other| other == word));
+        let view = self.session.view();
+        let named: Vec<_> =
+            Subject::Logs.partitions(&view).filter(|row| is_named(&names.show(row.partition))).collect();
+        let subject = match named.as_slice() {
+            _ if goals.is_empty() => choice::for_claim(self.session.history(), &view),
+            [] if goals.iter().any(|goal| goal.contains("controller")) => Subject::Quorum,
+            _ if is_named("controller") => Subject::Cluster,
+            [row] if view.groups.is_empty() => Subject::Partition(row.partition),
+            _ => choice::whole(&view),
+        };
+        self.show_scene(subject);
+        self.zoomed = false;
+    }
+
+    fn position_of(&self, event: StepId) -> Position {
+        Position { event, time: self.session.history().time_of(event).unwrap_or_default() }
+    }
+
+    /// Whether both playback and a step advance by beats.
+    pub(super) fn moves_by_beats(&self) -> bool {
+        self.step == StepSize::Beat && matches!(self.player.pace, Pace::Beats(_))
+    }
+
+    /// Whether the beat player, rather than the clock, is driving the run.
+    pub fn plays_beats(&self) -> bool {
+        let by_choice = matches!(self.player.pace, Pace::Beats(_)) && self.player.loop_range.is_none();
+        self.playback.is_stepping() || (self.playback.is_playing() && by_choice)
     }
 }
 

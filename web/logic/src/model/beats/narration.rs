@@ -3,8 +3,8 @@
 use super::plain;
 use crate::i18n::caption::{self, Caption};
 use crate::i18n::{t, tr};
-use crate::model::Model;
 use crate::model::experiment::{self, Scope};
+use crate::model::{Context, Model};
 use crate::run::reel::{self, Shot};
 use crate::run::sending;
 use kraftscope_core::beats::{Beat, Fact, Kind, Pulse, Subject, Timeout, Unsettled};
@@ -156,27 +156,6 @@ impl Model {
         Some(t(self.lang, text, &[("key", key.to_string())]))
     }
 
-    /// A message that is still delayed at the start of a beat, although its link has been restored.
-    fn delayed_message(&self, beat: &Beat) -> Option<Link> {
-        let mut actions = self.session.interventions().iter().map(|done| done.action);
-        if !actions.any(|action| matches!(action, Action::Configure(_) | Action::Delay(..))) {
-            return None;
-        }
-        let view = if self.session.is_large() {
-            self.session.view().0
-        } else {
-            Rc::new(Replay::after(self.session.history(), beat.from.event).sim().view(0))
-        };
-        let delayed = view.flights.iter().find(|flight| {
-            let is_faulty = view.links.iter().any(|link| (link.from, link.to) == (flight.from, flight.to));
-            !is_faulty
-                && !flight.lost
-                && !flight.blocked
-                && flight.deliver_at.since(flight.sent_at) > UNEVENTFUL_SPAN
-        })?;
-        Some(Link { from: delayed.from, to: delayed.to })
-    }
-
     fn settling_caption(&self, beat: &Beat) -> Caption {
         let delayed = self.delayed_message(beat).map(|Link { from, to }| {
             self.words(|words| {
@@ -186,23 +165,6 @@ impl Model {
         let middle = beat.from.time + beat.to.time.since(beat.from.time) / 2;
         let why = delayed.or_else(|| Some(self.unsettled_sentence(experiment::unsettled(self, middle)?)));
         plain(tr(self.lang, "moment.settling"), why.unwrap_or_default())
-    }
-
-    fn unsettled_sentence(&self, reason: Unsettled) -> String {
-        let key = match reason {
-            Unsettled::Timeout(timer) => {
-                let node = self.words(|words| words.node(timer.node));
-                let args = [("node", node), ("setting", timer.timeout.setting().to_owned())];
-                return t(self.lang, "moment.settling.timeout", &args);
-            }
-            Unsettled::Action => "moment.settling.action",
-            Unsettled::Start => "moment.settling.start",
-            Unsettled::Rebalance => "moment.settling.rebalance",
-            Unsettled::Replica => "moment.settling.replica",
-            Unsettled::Write => "moment.settling.write",
-            Unsettled::Read => "moment.settling.read",
-        };
-        tr(self.lang, key)
     }
 
     /// Whether the beat's reason says more than a warning in its place would: why a dead process's message arrives, how
@@ -250,5 +212,45 @@ impl Model {
             None => "moment.still",
         };
         plain(t(self.lang, key, &[("time", self.position().time.to_string())]), String::new())
+    }
+}
+
+impl Context {
+    /// A message that is still delayed at the start of a beat, although its link has been restored.
+    fn delayed_message(&self, beat: &Beat) -> Option<Link> {
+        let mut actions = self.session.interventions().iter().map(|done| done.action);
+        if !actions.any(|action| matches!(action, Action::Configure(_) | Action::Delay(..))) {
+            return None;
+        }
+        let view = if self.session.is_large() {
+            self.session.view().0
+        } else {
+            Rc::new(Replay::after(self.session.history(), beat.from.event).sim().view(0))
+        };
+        let delayed = view.flights.iter().find(|flight| {
+            let is_faulty = view.links.iter().any(|link| (link.from, link.to) == (flight.from, flight.to));
+            !is_faulty
+                && !flight.lost
+                && !flight.blocked
+                && flight.deliver_at.since(flight.sent_at) > UNEVENTFUL_SPAN
+        })?;
+        Some(Link { from: delayed.from, to: delayed.to })
+    }
+
+    fn unsettled_sentence(&self, reason: Unsettled) -> String {
+        let key = match reason {
+            Unsettled::Timeout(timer) => {
+                let node = self.words(|words| words.node(timer.node));
+                let args = [("node", node), ("setting", timer.timeout.setting().to_owned())];
+                return t(self.lang, "moment.settling.timeout", &args);
+            }
+            Unsettled::Action => "moment.settling.action",
+            Unsettled::Start => "moment.settling.start",
+            Unsettled::Rebalance => "moment.settling.rebalance",
+            Unsettled::Replica => "moment.settling.replica",
+            Unsettled::Write => "moment.settling.write",
+            Unsettled::Read => "moment.settling.read",
+        };
+        tr(self.lang, key)
     }
 }

@@ -8,30 +8,6 @@ use kraftscope_core::beats::{Beat, Position};
 use std::rc::Rc;
 
 impl Model {
-    /// That step.
-    pub fn current_step(&self) -> Option<&Step> {
-        self.playlist()?.steps.get(self.step_index()?)
-    }
-
-    /// Whether playback has finished, and the cursor is still at the key beat.
-    pub fn rests_on_key_beat(&self) -> bool {
-        self.playback.end().is_none()
-            && self.key_beat().is_some_and(|key| key.to.event == self.session.event())
-    }
-
-    /// The steps that playback has yet to show. `None` if the reel has to find the next beat instead.
-    pub fn coming_steps(&self) -> Option<impl Iterator<Item = &Step>> {
-        let playlist = self.playlist()?;
-        let end = self.playback.end();
-        if playlist.script.is_some() && end.is_none() {
-            return None;
-        }
-        let shown = self.shown_position();
-        let is_coming =
-            move |step: &&Step| shown < step.end() && end.is_none_or(|end| step.end().event <= end);
-        Some(playlist.detail.iter().chain(playlist.played()).filter(is_coming))
-    }
-
     /// Starts the first of those steps.
     pub(super) fn start_step(&mut self) -> Option<Next> {
         if self.maybe_end_detail() && self.playback.is_playing() {
@@ -53,37 +29,6 @@ impl Model {
             }
         }
         Some(Next::Started)
-    }
-
-    /// Removes a detail whose last beat has been shown. Returns whether there was one.
-    fn maybe_end_detail(&mut self) -> bool {
-        let shown = self.shown_position();
-        let Some(Playlist { detail, .. }) = &mut self.reel.playlist else { return false };
-        let is_over = detail.last().is_some_and(|last| last.end() <= shown);
-        if is_over {
-            detail.clear();
-        }
-        is_over
-    }
-
-    /// Holds the last frame for `wall` more milliseconds. Returns whether it is time for the next beat.
-    pub(super) fn hold_step(&mut self, wall: f64) -> bool {
-        let playlist = self.playlist().filter(|playlist| playlist.detail.is_empty());
-        let hold = playlist.and_then(|it| self.current_step().map_or(it.opening_hold, |step| step.hold));
-        // The key beat stays on the screen beside the conclusion, so it needs no hold of its own.
-        self.reel.hold_for(hold, wall) || (self.shows_key_beat() && !self.presentation.is_on)
-    }
-
-    /// Shows the last frame of the last step that starts before `until`. Returns whether the playlist reaches that far.
-    pub(super) fn maybe_show_step_before(&mut self, until: Position) -> bool {
-        let Some(playlist) = self.playlist() else { return false };
-        if playlist.script.as_ref().is_some_and(|script| until < playlist.start || until.event > script.end) {
-            return false;
-        }
-        let is_earlier = |step: &&Step| step.beat().map_or(step.end(), |beat| beat.from) < until;
-        let count = playlist.played().iter().take_while(is_earlier).count();
-        self.show_last_of(count);
-        true
     }
 
     /// Shows the step that ends at the cursor again. Returns whether that makes a search unnecessary.
@@ -183,5 +128,60 @@ impl Context {
         if let Some(&Step { content: Content::Beat { last_start: Some(last_start), .. }, .. }) = step {
             self.stage.reel.fold(&mut self.stage.session, last_start);
         }
+    }
+
+    /// That step.
+    pub fn current_step(&self) -> Option<&Step> {
+        self.playlist()?.steps.get(self.step_index()?)
+    }
+
+    /// Whether playback has finished, and the cursor is still at the key beat.
+    pub fn rests_on_key_beat(&self) -> bool {
+        self.playback.end().is_none()
+            && self.key_beat().is_some_and(|key| key.to.event == self.session.event())
+    }
+
+    /// The steps that playback has yet to show. `None` if the reel has to find the next beat instead.
+    pub fn coming_steps(&self) -> Option<impl Iterator<Item = &Step>> {
+        let playlist = self.playlist()?;
+        let end = self.playback.end();
+        if playlist.script.is_some() && end.is_none() {
+            return None;
+        }
+        let shown = self.shown_position();
+        let is_coming =
+            move |step: &&Step| shown < step.end() && end.is_none_or(|end| step.end().event <= end);
+        Some(playlist.detail.iter().chain(playlist.played()).filter(is_coming))
+    }
+
+    /// Removes a detail whose last beat has been shown. Returns whether there was one.
+    fn maybe_end_detail(&mut self) -> bool {
+        let shown = self.shown_position();
+        let Some(Playlist { detail, .. }) = &mut self.reel.playlist else { return false };
+        let is_over = detail.last().is_some_and(|last| last.end() <= shown);
+        if is_over {
+            detail.clear();
+        }
+        is_over
+    }
+
+    /// Holds the last frame for `wall` more milliseconds. Returns whether it is time for the next beat.
+    pub(super) fn hold_step(&mut self, wall: f64) -> bool {
+        let playlist = self.playlist().filter(|playlist| playlist.detail.is_empty());
+        let hold = playlist.and_then(|it| self.current_step().map_or(it.opening_hold, |step| step.hold));
+        // The key beat stays on the screen beside the conclusion, so it needs no hold of its own.
+        self.reel.hold_for(hold, wall) || (self.shows_key_beat() && !self.presentation.is_on)
+    }
+
+    /// Shows the last frame of the last step that starts before `until`. Returns whether the playlist reaches that far.
+    pub(super) fn maybe_show_step_before(&mut self, until: Position) -> bool {
+        let Some(playlist) = self.playlist() else { return false };
+        if playlist.script.as_ref().is_some_and(|script| until < playlist.start || until.event > script.end) {
+            return false;
+        }
+        let is_earlier = |step: &&Step| step.beat().map_or(step.end(), |beat| beat.from) < until;
+        let count = playlist.played().iter().take_while(is_earlier).count();
+        self.show_last_of(count);
+        true
     }
 }

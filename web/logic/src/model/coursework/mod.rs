@@ -5,7 +5,7 @@ pub mod homework;
 pub mod record;
 
 use crate::i18n::Lang;
-use crate::model::{Context, Model};
+use crate::model::Context;
 use kraftscope_tutorials::{Chapter, Group, Term, course, read_challenges, read_glossary};
 
 /// The storage key of the progress in lessons and challenges.
@@ -109,7 +109,19 @@ impl State {
     }
 }
 
-impl Model {
+impl Context {
+    /// The challenges, once their text is loaded.
+    pub fn challenges(&self) -> Vec<Group> {
+        let text = self.assets.text(&challenges_file(self.lang));
+        text.and_then(|text| read_challenges(&text).ok()).unwrap_or_default()
+    }
+
+    /// The glossary in the page's language, once it is loaded.
+    pub fn terms(&self) -> Vec<Term> {
+        let text = self.assets.text(&glossary_file(self.lang));
+        text.and_then(|text| read_glossary(&text).ok()).unwrap_or_default()
+    }
+
     /// The lesson to suggest: the first that is started but not completed, or else the first that is new.
     pub fn suggested_lesson(&self) -> Option<&'static Chapter> {
         let first = |state| course().find(|chapter| self.state_of(chapter.name) == state);
@@ -156,23 +168,10 @@ impl Model {
     }
 }
 
-impl Context {
-    /// The challenges, once their text is loaded.
-    pub fn challenges(&self) -> Vec<Group> {
-        let text = self.assets.text(&challenges_file(self.lang));
-        text.and_then(|text| read_challenges(&text).ok()).unwrap_or_default()
-    }
-
-    /// The glossary in the page's language, once it is loaded.
-    pub fn terms(&self) -> Vec<Term> {
-        let text = self.assets.text(&glossary_file(self.lang));
-        text.and_then(|text| read_glossary(&text).ok()).unwrap_or_default()
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
+    
+    use crate::model::Model;
 
     #[test]
     fn an_unfinished_lesson_is_suggested_before_a_new_one() {

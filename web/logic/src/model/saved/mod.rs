@@ -202,7 +202,9 @@ impl Model {
         model.restore_shell(saved);
         Ok(model)
     }
+}
 
+impl Context {
     /// Restores what is not part of a frame.
     pub fn restore_shell(&mut self, saved: &SavedPage) {
         let SavedPage {

@@ -2,7 +2,6 @@
 
 use super::SavedFrame;
 use crate::address::Explanation;
-use crate::model::Model;
 use crate::model::experiment::SavedExperiment;
 use crate::model::filter::{Filter, SavedFilter};
 use crate::model::job::Job;
@@ -11,6 +10,7 @@ use crate::model::panels::Panels;
 use crate::model::sequence::{KEYWORD, SavedEpisodes, split_view_name};
 use crate::model::stage::Stage;
 use crate::model::why::Fold;
+use crate::model::{Context, Model};
 use crate::run::reel::SavedBeat;
 use crate::run::select::Selection;
 use crate::run::session::{Session, SessionExtras, has_actions};
@@ -219,13 +219,6 @@ impl Model {
         }
     }
 
-    /// Makes the open stage stand for a stored one, whose run is loaded when it is first shown.
-    pub(in crate::model) fn defer_stage(&mut self, saved: SavedStage) {
-        self.playback.pause();
-        self.await_stage(saved);
-        self.lacks_run = true;
-    }
-
     /// Starts to load that run, unless it is there or on its way.
     pub fn load_stored_run(&mut self) {
         let Some(stored) = self.restoring.as_ref().filter(|_| self.lacks_run && self.job.is_none()) else {
@@ -243,20 +236,6 @@ impl Model {
                 self.not_loaded(what);
             }
         }
-    }
-
-    /// Takes away the stage that is awaited, for a screen that has to fetch another run first.
-    pub fn take_awaited_stage(&mut self) -> Option<SavedStage> {
-        let is_derived = !self.lacks_run && self.job.is_none();
-        self.restoring.take_if(|_| is_derived).map(|stage| *stage)
-    }
-
-    /// Shows a stored stage as soon as the activity has put its run there.
-    pub fn await_stage(&mut self, saved: SavedStage) {
-        self.run_id = saved.run_id;
-        self.is_borrowed = saved.is_borrowed;
-        self.welcome = saved.view.as_ref().map_or(self.welcome, |view| view.welcome);
-        self.restoring = Some(Box::new(saved));
     }
 
     /// Shows the stage that is awaited, if its run is there.
@@ -349,5 +328,28 @@ impl Model {
         } else {
             self.recall_beat(true);
         }
+    }
+}
+
+impl Context {
+    /// Makes the open stage stand for a stored one, whose run is loaded when it is first shown.
+    pub(in crate::model) fn defer_stage(&mut self, saved: SavedStage) {
+        self.playback.pause();
+        self.await_stage(saved);
+        self.lacks_run = true;
+    }
+
+    /// Takes away the stage that is awaited, for a screen that has to fetch another run first.
+    pub fn take_awaited_stage(&mut self) -> Option<SavedStage> {
+        let is_derived = !self.lacks_run && self.job.is_none();
+        self.restoring.take_if(|_| is_derived).map(|stage| *stage)
+    }
+
+    /// Shows a stored stage as soon as the activity has put its run there.
+    pub fn await_stage(&mut self, saved: SavedStage) {
+        self.run_id = saved.run_id;
+        self.is_borrowed = saved.is_borrowed;
+        self.welcome = saved.view.as_ref().map_or(self.welcome, |view| view.welcome);
+        self.restoring = Some(Box::new(saved));
     }
 }

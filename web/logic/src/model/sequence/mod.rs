@@ -14,7 +14,7 @@ pub(super) use cache::SavedEpisodes;
 
 pub use rows::ROW_MS;
 
-use super::{Effect, Model, Notice};
+use super::{Context, Effect, Model, Notice};
 use crate::i18n::caption::Caption;
 use cache::Cache;
 use kraftscope_core::id::StepId;
@@ -216,7 +216,9 @@ impl Model {
             }
         }
     }
+}
 
+impl Context {
     fn open_transfer(&mut self, sequence: &Sequence, transfer: &Transfer) -> Vec<Effect> {
         self.why = None;
         self.show_message(transfer.packet.clone(), sequence.episode.subject.partition())

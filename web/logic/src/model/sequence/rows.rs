@@ -1,6 +1,6 @@
 //! Stepping and playing by rows. Where the rows end, the controls have the meaning that the activity gives them.
 
-use crate::model::{Model, Notice, TimeMsg};
+use crate::model::{Context, Model, Notice, TimeMsg};
 use crate::run::player::Pace;
 use crate::run::reel::Reel;
 use kraftscope_core::history::NoteLog;
@@ -52,12 +52,6 @@ impl Model {
     /// Whether playback moves by rows.
     pub(in crate::model) fn plays_rows(&self) -> bool {
         self.playback.is_playing() && self.job.is_none() && self.has_row_pace() && self.shows_sequence()
-    }
-
-    fn has_row_pace(&self) -> bool {
-        matches!(self.player.pace, Pace::Beats(_))
-            && self.player.loop_range.is_none()
-            && !self.session.is_fed()
     }
 
     /// Whether the cursor moves in every frame, beneath the sequence.
@@ -173,6 +167,14 @@ impl Model {
         let floor = self.profile().goal.and(self.permissions().floor).unwrap_or_default();
         let seek = TimeMsg::Seek(event.max(floor.event).max(self.session.first_event()));
         self.drive(|activity, cx| activity.on_time(cx, seek));
+    }
+}
+
+impl Context {
+    fn has_row_pace(&self) -> bool {
+        matches!(self.player.pace, Pace::Beats(_))
+            && self.player.loop_range.is_none()
+            && !self.session.is_fed()
     }
 
     /// Makes the Why card explain this note, for as long as the cursor stays here.

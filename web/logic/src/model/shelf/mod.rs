@@ -10,9 +10,9 @@ mod runs;
 
 pub use kept::{Change, KeptAttempt, KeptWork};
 
-use super::Model;
 use super::activity::Attempt;
 use super::saved::{SavedFrame, SavedStage};
+use super::{Context, Model};
 use kraftscope_grading::Task;
 use serde::{Deserialize, Serialize};
 
@@ -119,17 +119,19 @@ impl Model {
         None
     }
 
-    /// Discards every attempt within this homework, and the Back button's way to them.
-    pub fn erase_attempts(&mut self, task: &Task) {
-        self.shelf.change(Change::ForgetAttempts(Attempt::prefix(task)));
-        self.shelf.tab.places.clear();
-    }
-
     /// Discards the open attempt, because the user starts it again.
     pub fn forget_attempt(&mut self) {
         if let Some(attempt) = self.activity.attempt(self).filter(|it| self.shelf.attempt(&it.key).is_some())
         {
             self.shelf.change(Change::ForgetAttempt(attempt.key));
         }
+    }
+}
+
+impl Context {
+    /// Discards every attempt within this homework, and the Back button's way to them.
+    pub fn erase_attempts(&mut self, task: &Task) {
+        self.shelf.change(Change::ForgetAttempts(Attempt::prefix(task)));
+        self.shelf.tab.places.clear();
     }
 }

@@ -5,7 +5,7 @@
 use super::Change;
 use crate::model::navigation::sandbox_genesis;
 use crate::model::saved::SavedStage;
-use crate::model::{Model, Notice, RunMsg};
+use crate::model::{Context, Model, Notice, RunMsg};
 use crate::run::session::Session;
 
 impl Model {
@@ -17,14 +17,6 @@ impl Model {
             self.shelf.tab.own = (!is_untouched_welcome).then(|| stage.clone());
         }
         self.keep_run(stage);
-    }
-
-    /// Makes a stored run the previous one, and keeps it for good if the user has built it.
-    pub fn keep_run(&mut self, stage: SavedStage) {
-        if stage.is_work() && !self.shelf.is_superseding {
-            self.shelf.change(Change::KeepRun(stage.clone()));
-        }
-        self.shelf.tab.previous = Some(stage);
     }
 
     /// Makes the displayed run the previous one, although it is not the user's work.
@@ -39,7 +31,7 @@ impl Model {
     pub(in crate::model) fn keep_abandoned_run(&mut self) {
         if self.activity.leaves_run(self) {
             let run_id = self.shelf.new_run_id();
-            self.keep_run(SavedStage { run_id, ..self.save_stage() });
+            self.context.keep_run(SavedStage { run_id, ..self.save_stage() });
             self.notify(
                 Notice::good("board.kept", Vec::new()).with_button("notice.previous.back", RunMsg::Previous),
             );
@@ -51,12 +43,6 @@ impl Model {
         self.shelf.is_superseding = self.suspended.is_empty();
         replace(self);
         self.shelf.is_superseding = false;
-    }
-
-    /// Marks the displayed run as one from a link or a file.
-    pub(in crate::model) fn borrow_run(&mut self) {
-        self.is_borrowed = true;
-        self.run_id = self.shelf.new_run_id();
     }
 
     /// Marks the displayed run as a link's, on a page that had the user's `own` run. A warning about the link stays.
@@ -79,11 +65,6 @@ impl Model {
         if let Some(own) = own {
             self.show_stored_run(own);
         }
-    }
-
-    /// Whether there is a previous run.
-    pub fn has_previous(&self) -> bool {
-        self.shelf.tab.previous.is_some()
     }
 
     /// The runs that the user has built and left, the latest first. One that the own run continues is not among them.
@@ -143,5 +124,26 @@ impl Model {
         self.overlay = None;
         self.defer_stage(stage);
         self.load_stored_run();
+    }
+}
+
+impl Context {
+    /// Makes a stored run the previous one, and keeps it for good if the user has built it.
+    pub fn keep_run(&mut self, stage: SavedStage) {
+        if stage.is_work() && !self.shelf.is_superseding {
+            self.shelf.change(Change::KeepRun(stage.clone()));
+        }
+        self.shelf.tab.previous = Some(stage);
+    }
+
+    /// Marks the displayed run as one from a link or a file.
+    pub(in crate::model) fn borrow_run(&mut self) {
+        self.is_borrowed = true;
+        self.run_id = self.shelf.new_run_id();
+    }
+
+    /// Whether there is a previous run.
+    pub fn has_previous(&self) -> bool {
+        self.shelf.tab.previous.is_some()
     }
 }

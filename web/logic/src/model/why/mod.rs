@@ -218,18 +218,6 @@ impl Model {
         self.words(|words| decision::card_without(words, decision, &self.hidden()).values)
     }
 
-    pub(super) fn unfold(&mut self, fold: Fold) -> Vec<Effect> {
-        let Some(card) = &mut self.context.stage.why else { return Vec::new() };
-        card.unfolded = (card.unfolded != Some(fold)).then_some(fold);
-        let fetch = if fold == Fold::Checks { self.context.assets.request(source::FILE) } else { None };
-        fetch.into_iter().chain(card.unfolded.map(|_| Effect::Focus(UNFOLDED))).collect()
-    }
-
-    /// Whether this part of the card is open.
-    pub fn is_unfolded(&self, fold: Fold) -> bool {
-        self.why.as_ref().is_some_and(|card| card.unfolded == Some(fold))
-    }
-
     /// What the card shows, if it is open. While the picture moves, that is still the previous answer.
     pub fn why_contents(&self) -> Option<Contents> {
         self.contents_of(self.why.as_ref()?)
@@ -251,21 +239,6 @@ impl Model {
         Some(contents.insert(self.answer_why(query)).clone())
     }
 
-    /// Whether these contents are about the moment on the screen.
-    pub fn is_current(&self, contents: &Contents) -> bool {
-        contents.moment == self.moment()
-    }
-
-    /// What the student is looking at.
-    pub fn on_screen(&self) -> Situation<'_> {
-        Situation {
-            session: &self.session,
-            subject: self.subject(),
-            beat: self.reel.shot().map(|shot| &*shot.beat),
-            note: self.asked.filter(|(event, _)| *event == self.session.event()),
-        }
-    }
-
     /// The decision whose inputs the picture highlights.
     pub fn highlighted_decision(&self) -> Option<Decision> {
         let contents = self.why_contents().filter(|contents| self.is_current(contents))?;
@@ -277,23 +250,6 @@ impl Model {
             }
         }
         Some(decision)
-    }
-
-    fn moment(&self) -> Moment {
-        let Situation { session, subject, beat, note } = self.on_screen();
-        Moment { view: session.view(), subject, beat: beat.map(|beat| beat.to), note, lang: self.lang }
-    }
-
-    fn answer_why(&self, query: Query) -> Contents {
-        let moment = self.moment();
-        let answer = self.words(|words| self.on_screen().answer(query, words));
-        Contents {
-            query,
-            chosen: answer.is_direct.then_some(0),
-            answer: Rc::new(answer),
-            visit: None,
-            moment,
-        }
     }
 
     /// Pauses, and keeps the changed contents wherever `change` leaves the cursor.
@@ -370,13 +326,6 @@ impl Model {
         }
         Ok(())
     }
-
-    fn node_named(&self, name: &str, nodes: &[NodeId]) -> Result<NodeId, String> {
-        nodes.iter().copied().find(|node| node.to_string() == name).ok_or_else(|| {
-            let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
-            t(self.lang, "why-card.unknown-node", &[("name", name.to_owned()), ("nodes", names.join(", "))])
-        })
-    }
 }
 
 impl Context {
@@ -389,5 +338,56 @@ impl Context {
     pub fn set_lesson_question(&mut self, query: Option<Query>) {
         self.set_why(query);
         self.lesson_question = self.why.take();
+    }
+
+    pub(super) fn unfold(&mut self, fold: Fold) -> Vec<Effect> {
+        let Some(card) = &mut self.stage.why else { return Vec::new() };
+        card.unfolded = (card.unfolded != Some(fold)).then_some(fold);
+        let fetch = if fold == Fold::Checks { self.assets.request(source::FILE) } else { None };
+        fetch.into_iter().chain(card.unfolded.map(|_| Effect::Focus(UNFOLDED))).collect()
+    }
+
+    /// Whether this part of the card is open.
+    pub fn is_unfolded(&self, fold: Fold) -> bool {
+        self.why.as_ref().is_some_and(|card| card.unfolded == Some(fold))
+    }
+
+    /// Whether these contents are about the moment on the screen.
+    pub fn is_current(&self, contents: &Contents) -> bool {
+        contents.moment == self.moment()
+    }
+
+    /// What the student is looking at.
+    pub fn on_screen(&self) -> Situation<'_> {
+        Situation {
+            session: &self.session,
+            subject: self.subject(),
+            beat: self.reel.shot().map(|shot| &*shot.beat),
+            note: self.asked.filter(|(event, _)| *event == self.session.event()),
+        }
+    }
+
+    fn moment(&self) -> Moment {
+        let Situation { session, subject, beat, note } = self.on_screen();
+        Moment { view: session.view(), subject, beat: beat.map(|beat| beat.to), note, lang: self.lang }
+    }
+
+    fn answer_why(&self, query: Query) -> Contents {
+        let moment = self.moment();
+        let answer = self.words(|words| self.on_screen().answer(query, words));
+        Contents {
+            query,
+            chosen: answer.is_direct.then_some(0),
+            answer: Rc::new(answer),
+            visit: None,
+            moment,
+        }
+    }
+
+    fn node_named(&self, name: &str, nodes: &[NodeId]) -> Result<NodeId, String> {
+        nodes.iter().copied().find(|node| node.to_string() == name).ok_or_else(|| {
+            let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
+            t(self.lang, "why-card.unknown-node", &[("name", name.to_owned()), ("nodes", names.join(", "))])
+        })
     }
 }

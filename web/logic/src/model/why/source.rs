@@ -1,6 +1,6 @@
 //! The source of a rule's function. The bundler cuts it from the protocol (`xtask/src/page/rules.rs`).
 
-use crate::model::Model;
+use crate::model::Context;
 use kraftscope_core::decision::Decision;
 use kraftscope_tutorials::{Item, ItemKind};
 
@@ -21,7 +21,7 @@ pub enum RuleSource {
     Withheld,
 }
 
-impl Model {
+impl Context {
     /// The function that made a decision. `None` until it has loaded, and for a rule that is not a single function.
     pub fn rule_source(&self, decision: &Decision) -> Option<RuleSource> {
         let file = self.assets.text(FILE)?;
