@@ -17,7 +17,7 @@ declare global {
   var kraftscopeWelcome: import('./welcome.js').Welcome | undefined;
   /** The stage's size in the prerendered page: `web/src/platform/prerender.rs` asks for it. */
   var kraftscopeShownStage: number[] | undefined;
-  /** What replaces local storage in a course system: `web/src/platform/storage/area.rs` asks for it. */
+  /** What replaces local storage in a course system: `web/src/platform/areas.rs` asks for it. */
   var kraftscopeStorage: Pick<Storage, 'length' | 'key' | 'getItem' | 'setItem' | 'removeItem'> | undefined;
   /** Loads a module from `later` and calls one of its functions. */
   var kraftscopeLater: (work: string, ...given: unknown[]) => Promise<unknown>;

@@ -1,7 +1,7 @@
 /**
  * A package's frame, with the real `later/scorm/lms.js` and a stand-in for the app. Its work is a set of answers such as
  * `right3`, and each right answer earns 1%. An answer such as `essay4` exceeds SCORM's limit.
- * `web/src/screens/saving_tests` covers how the app merges real work.
+ * `web/logic/src/screens/saving_tests` covers how the app merges real work.
  */
 import assert from 'node:assert/strict';
 import { load } from './realm.mjs';

@@ -12,21 +12,19 @@
 //! assert!(model.text().contains("crash broker-1"));
 //! ```
 //!
-//! The model, its [`activities`] and the [`run`] that it plays are in `kraftscope-logic`, which needs no browser.
+//! The model, the [`run`] that it plays, the [`activities`] on the stage and the other [`screens`] are in
+//! `kraftscope-logic`, which needs no browser.
 //! The modules below are layers, and each may use only those declared before it; `cargo xtask tidy` checks this.
-//! Each of the [`screens`] has a folder with its state, messages and view.
 //! [`platform`] wraps browser APIs. [`store`] owns the model and the screens, runs the frame loop and performs the
-//! effects of an update. [`view`] draws the shell, and [`bridge`] connects all of it to JavaScript.
+//! effects of an update. [`view`] draws the page, and [`bridge`] connects all of it to JavaScript.
 
-pub use kraftscope_logic::{activities, address, i18n, model, run, why};
-
-pub mod input;
+pub use kraftscope_logic::{
+    activities, address, browser, counts, i18n, input, links, model, run, screens, storage, why,
+};
 
 pub mod platform;
 
 pub mod widgets;
-
-pub mod screens;
 
 pub mod store;
 
@@ -38,12 +36,13 @@ pub mod bridge;
 mod model_tests;
 
 use i18n::Lang;
-use platform::{dom, history, keyboard, prerender, storage, texts, welcome};
+use platform::{dom, history, keyboard, prerender, texts, welcome};
 use std::rc::Rc;
 use store::Store;
 
 /// Starts the page once it has its translations. The first screen needs only those that the loader has fetched.
 pub fn start() {
+    browser::install(&platform::BROWSER);
     yew::set_custom_panic_hook(Box::new(platform::panic::on_panic));
     let lang = Lang::of_tag(&dom::language());
     let is_welcome = history::fragment().is_empty() && !storage::run::exists();

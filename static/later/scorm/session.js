@@ -22,7 +22,7 @@ import { isReachable, loadPlayer } from './server.js';
 
 /** @typedef {import('./commit.js').Player} Player */
 /**
- * What the page reports after every change: `CourseReport` in `web/src/screens/homework/mod.rs`.
+ * What the page reports after every change: `CourseReport` in `web/logic/src/screens/homework/mod.rs`.
  * @typedef {{ points: number, max: number, done: number, total: number, data: string, work: string,
  *   isStarted: boolean, isComplete: boolean, isPartial: boolean, isRestored: boolean, isTyping: boolean }} Report
  */

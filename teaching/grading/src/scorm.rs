@@ -14,7 +14,7 @@
 //! - `cmi.suspend_data`: The student's work, compressed.
 //!
 //! If the work is too long, the browser keeps all of it, and the course system gets an abridged copy with the same
-//! score (`web/src/screens/homework/abridge.rs`). If the stored work is damaged or belongs to another task, the student
+//! score (`web/logic/src/screens/homework/abridge.rs`). If the stored work is damaged or belongs to another task, the student
 //! is warned and starts over; the reported score stays.
 //!
 //! A preview, a review, a visit without credit and a frame without a course system report no score or work. Neither a

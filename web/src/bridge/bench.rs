@@ -1,8 +1,9 @@
 //! The benchmarks behind `kraftscope.bench()`, for comparing WebAssembly builds in the browser.
 
 use crate::activities::open::OpenMsg;
+use crate::browser::clock;
 use crate::platform::frame::millis;
-use crate::platform::{clock, js};
+use crate::platform::js;
 use crate::store::Store;
 use js_sys::Object;
 use kraftscope_core::history::History;

@@ -1,21 +1,12 @@
 //! The caret and the value of form fields, which are found by their id.
 
 use super::{dom, window};
+use crate::browser::byte_offset;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlDocument, HtmlSelectElement, HtmlTextAreaElement};
 
 fn area(id: &str) -> Option<HtmlTextAreaElement> {
     dom::element(id)?.dyn_into().ok()
-}
-
-/// The byte offset in `text` of this UTF-16 offset, which is how browsers count.
-pub(crate) fn byte_offset(text: &str, utf16: usize) -> usize {
-    let mut units = 0;
-    let mut ends = text.char_indices().filter(|(_, letter)| {
-        units += letter.len_utf16();
-        units > utf16
-    });
-    ends.next().map_or(text.len(), |(at, _)| at)
 }
 
 /// The caret's byte offset in a text area.
@@ -55,7 +46,7 @@ pub(crate) fn replace_word(id: &str, length: usize, word: &str) {
 }
 
 /// The value of a select element, if it is on the page.
-pub(crate) fn choice(id: &str) -> Option<String> {
+pub(super) fn choice(id: &str) -> Option<String> {
     Some(dom::element(id)?.dyn_into::<HtmlSelectElement>().ok()?.value())
 }
 

@@ -1,13 +1,11 @@
 //! Text input and output: downloads, files and the URL.
 
-use super::{dom, storage, window};
+use super::{dom, window};
+use crate::browser::ReadError;
 use kraftscope_grading::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use kraftscope_messages::files::File;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
-
-/// The storage key of the address that the user has given for a hosted copy.
-const HOSTED_ADDRESS: &str = "hosted-address";
 
 fn document() -> Option<web_sys::Document> {
     window()?.document()
@@ -42,17 +40,6 @@ pub(crate) fn chosen(event: &web_sys::Event) -> JsValue {
     files.into()
 }
 
-/// Why files were not opened.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ReadError {
-    /// The file with this name exceeds [`MAX_FILE_BYTES`].
-    FileTooLarge(String),
-    /// The files have this many bytes together, which exceeds [`MAX_ARCHIVE_BYTES`].
-    TotalTooLarge(u64),
-    /// The browser's message.
-    Failed(String),
-}
-
 /// Reads an array of files and dropped folders. `done` gets each file's name and contents, which may be
 /// [partial](File::is_partial).
 pub(crate) fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, ReadError>) + 'static) {
@@ -70,22 +57,6 @@ pub(crate) fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, ReadError>) 
             None => Ok(js_sys::Array::from(&all).iter().map(file).collect()),
         }))
     });
-}
-
-/// Whether a link opens only on the computer that made it.
-pub(crate) fn is_local(link: &str) -> bool {
-    let authority = link.split(['/', '#', '?']).nth(2).unwrap_or_default();
-    let host = match authority.rsplit_once(':') {
-        Some((host, _)) if !authority.ends_with(']') => host,
-        _ => authority,
-    };
-    let is_address = host.starts_with("127.") && host.split('.').all(|part| part.parse::<u8>().is_ok());
-    is_address || matches!(host, "" | "localhost" | "0.0.0.0" | "[::1]") || host.ends_with(".localhost")
-}
-
-/// The best link to hand to other people: the public one, or else this page's.
-pub(crate) fn shared_link(fragment: &str) -> String {
-    public_link(fragment).unwrap_or_else(|| link(fragment))
 }
 
 /// Lets the user choose files, and passes them on as an array.
@@ -106,51 +77,22 @@ pub(crate) fn query() -> String {
     search.trim_start_matches('?').to_owned()
 }
 
-/// The page's URL with another fragment.
-pub(crate) fn link(fragment: &str) -> String {
+/// The page's URL, without its query and fragment.
+pub(super) fn address() -> String {
     let href = window().and_then(|window| window.location().href().ok()).unwrap_or_default();
-    let base = href.split(['#', '?']).next().unwrap_or_default();
-    format!("{base}#{fragment}")
+    href.split(['#', '?']).next().unwrap_or_default().to_owned()
 }
 
-/// The address of a hosted copy, if the user has entered one.
-pub(crate) fn hosted_address() -> Option<String> {
-    storage::load(HOSTED_ADDRESS)
-}
-
-/// Stores that address, or forgets it if `link` is empty. Returns `false` if other people could not open it.
-pub(crate) fn set_hosted_address(link: &str) -> bool {
-    if link.trim().is_empty() {
-        storage::forget(HOSTED_ADDRESS);
-        return true;
-    }
-    let address = link.trim().split('#').next().unwrap_or_default();
-    let is_web = address.starts_with("https://") || address.starts_with("http://");
-    let is_valid =
-        is_web && !address.contains(char::is_whitespace) && !is_local(&address.to_ascii_lowercase());
-    if is_valid {
-        storage::save(HOSTED_ADDRESS, address);
-    }
-    is_valid
-}
-
-/// Like `link`, but for sharing. A page opened from disk or served from this machine uses its published URL. Returns
-/// `None` if the page is on disk and its published URL is unknown.
-pub(crate) fn public_link(fragment: &str) -> Option<String> {
-    if is_local(&link(""))
-        && let Some(address) = hosted_address()
-    {
-        return Some(format!("{address}#{fragment}"));
-    }
+/// Like [`address`], but a page opened from disk or served from this machine uses its published URL.
+pub(super) fn public_address() -> Option<String> {
     let location = window()?.location();
     let protocol = location.protocol().unwrap_or_default();
     let host = location.hostname().unwrap_or_default();
     let served = protocol.starts_with("http");
     if served && !matches!(host.as_str(), "localhost" | "127.0.0.1" | "[::1]") {
-        return Some(link(fragment));
+        return Some(address());
     }
-    let published = dom::attribute("link[rel=canonical]", "href");
-    published.map(|address| format!("{address}#{fragment}")).or_else(|| served.then(|| link(fragment)))
+    dom::attribute("link[rel=canonical]", "href").or_else(|| served.then(address))
 }
 
 /// The URL of the articles' folder, ending in a slash. A single file that is not published has none.

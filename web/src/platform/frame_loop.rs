@@ -3,7 +3,8 @@
 //! Anything that changes what a frame would draw must call `wake`. Messages, renders, new subscribers and resized
 //! elements do so already.
 
-use super::{clock, panic, window};
+use super::{panic, window};
+use crate::browser::clock;
 use std::cell::{Cell, OnceCell};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;

@@ -98,6 +98,14 @@ pub(crate) mod testing {
         })
     }
 
+    /// Runs `work` in another browser, which has no history and has stored nothing.
+    pub(crate) fn elsewhere<T>(work: impl FnOnce() -> T) -> T {
+        let history = HISTORY.take();
+        let result = crate::storage::testing::elsewhere(work);
+        HISTORY.set(history);
+        result
+    }
+
     /// Opens a new tab at this fragment.
     pub(crate) fn open(fragment: &str) {
         let current = Entry { fragment: fragment.to_owned(), mark: None };

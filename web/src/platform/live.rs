@@ -1,24 +1,12 @@
 //! The connection to a cluster that serves real clients. `cli/src/live/page.rs` is the other end.
 
+use crate::screens::clients::Signal;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{EventSource, MessageEvent, XmlHttpRequest};
 
 /// The cluster's URL, relative to the page.
 const PATH: &str = "events";
-
-/// What the connection reports.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Signal {
-    /// The subscription has started.
-    Opened,
-    /// The cluster sent this JSON.
-    Update(String),
-    /// The subscription has ended.
-    Closed,
-    /// A command was not delivered.
-    Unreachable,
-}
 
 /// Subscribes to the cluster's updates until the connection fails.
 pub(crate) fn subscribe(report: impl Fn(Signal) + 'static) {

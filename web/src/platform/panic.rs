@@ -3,8 +3,9 @@
 //! It does not touch the page's state, which may be what is broken. The run last saved in browser storage is offered
 //! for copying and download. The strings are defined here because the language files only work while the program does.
 
-use super::{js, storage, window};
+use super::{js, window};
 use crate::i18n::Lang;
+use crate::storage;
 use std::sync::atomic::{AtomicBool, Ordering};
 use wasm_bindgen::JsCast;
 

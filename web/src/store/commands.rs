@@ -3,9 +3,11 @@
 use super::startup::save_preferences;
 use super::{MAX_SAVE_DELAY_MS, Store};
 use crate::activities::challenge::task::TaskMsg;
+use crate::browser::clock;
+use crate::links;
 use crate::model::{Effect, Overlay, PageMsg, TextMsg};
-use crate::platform::live::{self, Signal};
-use crate::platform::{clipboard, clock, dom, field, files, focus, keyboard, later, texts};
+use crate::platform::{clipboard, dom, field, files, focus, keyboard, later, live, texts};
+use crate::screens::clients::Signal;
 use crate::screens::export::ExportMsg;
 use crate::screens::files::FilesMsg;
 use crate::screens::{Command, Input};
@@ -99,14 +101,14 @@ impl Store {
                 files::pick(move |chosen| store.open_files(&chosen));
             }
             Effect::Link(address) => {
-                let link = files::public_link(&address.to_string());
+                let link = links::public_link(&address.to_string());
                 self.dispatch(PageMsg::Open(Overlay::Share(link.clone())).into());
                 if let Some(link) = link {
                     self.copy(link);
                 }
             }
             Effect::HandIn(answer) => {
-                let link = files::link(&answer.to_string());
+                let link = links::link(&answer.to_string());
                 self.dispatch(TaskMsg::Handed(link.clone()).into());
                 self.copy(link);
             }
@@ -128,7 +130,7 @@ impl Store {
             }
             Effect::Focus(id) => keyboard::after_render(move || dom::focus(id)),
             Effect::ShowHeading => keyboard::after_render(|| {
-                dom::focus(crate::widgets::HEADING);
+                dom::focus(crate::browser::HEADING);
                 dom::scroll("main", false);
             }),
             Effect::OpenNotes => self.open_notes(),

@@ -4,7 +4,7 @@
 //! job ends. The page catches up whenever it is rendered for another reason, such as a click.
 
 use super::Store;
-use crate::platform::clock;
+use crate::browser::clock;
 use gloo_timers::callback::Timeout;
 use std::rc::Rc;
 use yew::Callback;

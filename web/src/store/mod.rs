@@ -18,6 +18,7 @@ mod words;
 mod workers;
 
 use crate::address::{Address, Place};
+use crate::browser::clock;
 use crate::i18n::{Lang, tr};
 use crate::input::keys::{self, Press};
 use crate::model::activity::Intent;
@@ -25,9 +26,10 @@ use crate::model::job::SYNC_SLICES;
 use crate::model::{ActivityMsg, Effect, Model, Msg, PageMsg, PresentMsg, Tab, TextMsg, Theme};
 use crate::platform::frame::{FrameTimes, Frames, Layout, Tick};
 use crate::platform::speaker::SpeakerWindow;
-use crate::platform::{self, clock, dom, files, frame_loop, history, keyboard, storage};
+use crate::platform::{dom, files, frame_loop, history, keyboard};
 use crate::run::announcer::Announcer;
 use crate::screens::{AppMsg, Input, Screens, audience};
+use crate::{links, platform, storage};
 use gloo_timers::callback::Timeout;
 use router::Router;
 use startup::{Opening, width_class};
@@ -272,7 +274,7 @@ impl Store {
     /// The link to the run at its cursor.
     pub(crate) fn link(&self) -> String {
         let model = self.model.borrow();
-        files::link(
+        links::link(
             &Address {
                 scene: model.view_name(),
                 explanation: model.explanation(),
@@ -335,7 +337,7 @@ impl Store {
         let store = Rc::clone(self);
         files::on_visibility_change(move || store.save_on_hide());
         let store = Rc::clone(self);
-        storage::on_change(move || {
+        crate::platform::areas::on_change(move || {
             store.feed(Input::Storage);
             store.redraw();
         });

@@ -4,12 +4,12 @@
 //! a history entry, so the back button goes to the previous card, and from the first card to the user's suspended run.
 //! The model's shelf knows what each entry showed when it was left.
 
-use crate::activities::open::Open;
-use crate::activities::open::OpenMsg;
+use crate::activities::open::{Open, OpenMsg};
 use crate::activities::restore::RestoreMsg;
 use crate::address::{Address, MAX_FRAGMENT_LEN, Page, Place};
 use crate::model::{LinkMsg, Model, Msg};
-use crate::platform::{history, storage};
+use crate::platform::history;
+use crate::storage;
 use std::cell::{Cell, RefCell};
 
 /// The storage key for the last fragments that this tab wrote. Its stored state is at least as recent as they are. A

@@ -4,9 +4,10 @@ use super::{Store, router};
 use crate::model::Model;
 use crate::model::saved::SavedPage;
 use crate::model::shelf::Change;
-use crate::platform::storage::run::SaveResult;
-use crate::platform::{history, storage};
+use crate::platform::history;
 use crate::screens::{Input, shelf};
+use crate::storage;
+use crate::storage::run::SaveResult;
 use std::rc::Rc;
 
 /// The interval between saves, in milliseconds.

@@ -1,11 +1,12 @@
 //! Keeps the window's title, the focus and the screen reader in step with each render.
 
 use super::Store;
+use crate::browser::clock;
 use crate::i18n::tr;
 use crate::model::Model;
 use crate::model::activity::CARD_HEADING;
 use crate::model::navigation::Section;
-use crate::platform::{clock, dom, focus, speech};
+use crate::platform::{dom, focus, speech};
 use crate::run::announcer::{Paragraph, Playback, Reading, Role};
 
 /// The headings that can name the window: of a page or an exercise, and of a challenge or a claim.

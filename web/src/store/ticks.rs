@@ -1,10 +1,10 @@
 //! What the scenes need to draw a frame.
 
 use super::Store;
-use crate::model::Model;
-use crate::model::experiment;
+use crate::browser::clock;
+use crate::model::{Model, experiment};
+use crate::platform::dom;
 use crate::platform::frame::{Layout, Tick};
-use crate::platform::{clock, dom};
 
 /// While a large cluster plays, a wait is laid out once in this many frames. Its clock and its messages move in every
 /// frame, and its rings and timers only then.

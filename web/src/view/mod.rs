@@ -19,6 +19,7 @@ pub mod overlay;
 pub mod picker;
 pub mod props;
 pub mod scene;
+pub mod screens;
 mod scrubber;
 mod sequence;
 pub mod sidebar;

@@ -1,7 +1,7 @@
 //! The prop that components use to dispatch messages and create button callbacks.
 
-use crate::screens::Link;
 use crate::store::Store;
+use crate::view::screens::Link;
 use std::ops::Deref;
 use std::rc::Rc;
 use yew::Callback;

@@ -3,8 +3,9 @@
 use super::props::Dispatcher;
 use crate::i18n::tr;
 use crate::model::{Model, PageMsg};
-use crate::screens::setup::{self, Setup};
+use crate::screens::setup::Setup;
 use crate::view::activities;
+use crate::view::screens::setup;
 use crate::widgets::icon::icon;
 use yew::prelude::*;
 

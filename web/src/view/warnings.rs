@@ -2,7 +2,7 @@
 
 use crate::i18n::Lang;
 use crate::model::Model;
-use crate::{platform, why};
+use crate::{browser, why};
 use kraftscope_core::id::StepId;
 use std::rc::Rc;
 
@@ -40,12 +40,8 @@ impl Warnings {
         if model.permissions().limits.is_some_and(|(_, start)| start.own(session.history()).is_empty()) {
             return Rc::default();
         }
-        let now = Stamp {
-            past: session.past(),
-            lang: model.lang,
-            event: session.event(),
-            clock: platform::clock(),
-        };
+        let now =
+            Stamp { past: session.past(), lang: model.lang, event: session.event(), clock: browser::clock() };
         if !model.playback.is_playing() || self.stamp.is_none_or(|stamp| !stamp.is_valid_at(now)) {
             self.lines = Rc::new(model.words(|words| why::stuck(session, words)));
             self.stamp = Some(now);

@@ -17,21 +17,14 @@ pub(crate) use qr::qr_code;
 pub(crate) use reproduction::reproduction;
 pub(crate) use values::values;
 
-use crate::i18n::{Lang, t, tr};
+pub(crate) use crate::counts::{count, share};
+
+use crate::browser::HEADING;
+use crate::i18n::{Lang, tr};
 use yew::prelude::*;
 
 /// Mail and chat programs truncate links longer than this many characters.
 const LONG_LINK_CHARS: usize = 8000;
-
-/// A text with the placeholder `{n}`.
-pub(crate) fn count(lang: Lang, key: &str, n: impl ToString) -> String {
-    t(lang, key, &[("n", n.to_string())])
-}
-
-/// A text with the placeholders `{n}` and `{of}`.
-pub(crate) fn share(lang: Lang, key: &str, n: usize, of: usize) -> String {
-    t(lang, key, &[("n", n.to_string()), ("of", of.to_string())])
-}
 
 /// The warning for a link with this many characters, if it needs one.
 pub(crate) fn long_link_warning(lang: Lang, length: usize) -> Option<String> {
@@ -156,9 +149,6 @@ pub(crate) fn on_submit(submit: Callback<()>) -> Callback<SubmitEvent> {
 pub(crate) fn submit(id: &'static str, look: &'static str, label: String) -> Html {
     html! { <button class={classes!("button", look)} data-testid={id}>{ label }</button> }
 }
-
-/// The id of a screen's heading, which gets the focus when the screen opens.
-pub(crate) const HEADING: &str = "heading";
 
 /// A screen's heading.
 pub(crate) fn heading(title: String) -> Html {

@@ -21,7 +21,7 @@ mod tests {
     use xtask::shell;
 
     /// Each folder in these is a screen, or a large part of one.
-    const SCREENS: [&str; 3] = ["web/src/screens", "web/logic/src/activities", "web/src/view"];
+    const SCREENS: [&str; 3] = ["web/logic/src/screens", "web/logic/src/activities", "web/src/view"];
     /// Each module in these uses a browser API.
     const BROWSER_APIS: [&str; 7] = [
         "web/src/platform",

@@ -1,4 +1,4 @@
-//! Search answers questions. Its ranking is tested natively, in `web/src/screens/search`.
+//! Search answers questions. Its ranking is tested natively, in `web/logic/src/screens/search`.
 use super::{Case, Page};
 use anyhow::{Result, ensure};
 

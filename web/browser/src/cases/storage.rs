@@ -26,7 +26,8 @@ const DIGEST: &str = "kraftscope.digest()";
 /// A run with a user action in it.
 const OWN: &str = "kraftscope.pause(); kraftscope.until('acked >= 3'); kraftscope.act('crash broker-2')";
 /// Whether the next tab would start with the displayed run.
-pub(super) const KEPT: &str = "localStorage['kraftscope.frames']?.includes(JSON.stringify(kraftscope.text()))";
+pub(super) const KEPT: &str =
+    "localStorage['kraftscope.frames']?.includes(JSON.stringify(kraftscope.text()))";
 const UNKEPT: &str =
     "!!document.querySelector('[data-testid=notice]')?.innerText.includes('cannot save your work')";
 

@@ -27,7 +27,9 @@ const SCREEN: &str = "(() => {
 })()";
 
 fn walk_all(page: &mut Page) -> Result<()> {
-    WALKS.into_iter().try_for_each(|(link, seed)| walk(page, link, seed).with_context(|| format!("from {link}")))
+    WALKS
+        .into_iter()
+        .try_for_each(|(link, seed)| walk(page, link, seed).with_context(|| format!("from {link}")))
 }
 
 fn walk(page: &mut Page, link: &str, seed: u32) -> Result<()> {
@@ -40,7 +42,10 @@ fn walk(page: &mut Page, link: &str, seed: u32) -> Result<()> {
     page.run("location.hash = arguments[0]", &[json!(link)])?;
     page.wait_until("document.querySelector('[data-testid=stage]')")?;
     for step in 0..STEPS_PER_WALK {
-        page.run("kraftscope.pause(); kraftscope.act(arguments[0])", &[json!(LINES[random() % LINES.len()])])?;
+        page.run(
+            "kraftscope.pause(); kraftscope.act(arguments[0])",
+            &[json!(LINES[random() % LINES.len()])],
+        )?;
         for _ in 0..PRESSES_PER_STEP {
             match random() % 2 {
                 0 => page.press(&[RIGHT_ARROW])?,

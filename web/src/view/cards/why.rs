@@ -85,7 +85,11 @@ impl CardView<'_> {
             Some(_) if *chosen == Some(0) && answer.is_direct => answer.inaction.as_slice(),
             _ => answer.remarks[chosen.unwrap_or_default()].as_slice(),
         };
-        let overrides = self.send.store().screens().overrides.on_card(self.model, self.send);
+        let overrides = crate::view::screens::overrides::on_card(
+            &self.send.store().screens().overrides,
+            self.model,
+            self.send,
+        );
         html! {
             <>
                 if visit.is_some() { { self.when(decision) } }

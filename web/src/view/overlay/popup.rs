@@ -18,8 +18,9 @@ use crate::model::{
 use crate::platform::{about, dom};
 use crate::run::select::WindowPoint;
 use crate::run::session::Session;
-use crate::screens::{AppMsg, Screens, backup, whiteboard};
+use crate::screens::{AppMsg, Screens, backup};
 use crate::view::props::Dispatcher;
+use crate::view::screens::whiteboard;
 use crate::view::transport::{paces, steps};
 use crate::widgets::{self, parent, tagged, text};
 use kraftscope_core::mode::Mode;

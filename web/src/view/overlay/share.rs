@@ -4,8 +4,8 @@
 use super::dialogue;
 use crate::activities::challenge::task::TaskMsg;
 use crate::i18n::{Lang, tr};
+use crate::links::is_local;
 use crate::model::{LinkMsg, Msg, RunMsg};
-use crate::platform::files::is_local;
 use crate::view::props::Dispatcher;
 use crate::widgets::long_link_warning;
 use yew::prelude::*;

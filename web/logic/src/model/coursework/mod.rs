@@ -170,7 +170,7 @@ impl Context {
 
 #[cfg(test)]
 mod tests {
-    
+
     use crate::model::Model;
 
     #[test]

@@ -5,9 +5,10 @@ use crate::activities::challenge::authoring::Draft;
 use crate::activities::challenge::task::TaskMsg;
 use crate::i18n::{capital, goal, tr};
 use crate::model::{Model, Msg, PageMsg};
-use crate::screens::Link;
 use crate::screens::challenge_draft::{ChallengeDraft, ChallengeDraftMsg};
-use crate::screens::drafts::{Chooser, Kind};
+use crate::screens::drafts::Kind;
+use crate::view::screens::Link;
+use crate::view::screens::drafts::Chooser;
 use crate::widgets::dialog;
 use yew::prelude::*;
 

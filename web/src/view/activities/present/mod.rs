@@ -8,12 +8,12 @@ use crate::activities::lesson::stops;
 use crate::activities::lesson::stops::Stop;
 use crate::i18n::tr;
 use crate::model::{Model, PresentMsg, WhyMsg};
-use crate::screens::plan;
 use crate::view::activities;
 use crate::view::activities::challenge::ChallengeView;
 use crate::view::activities::lesson::story_buttons;
 use crate::view::moment::{Narration, notice_bar};
 use crate::view::props::Dispatcher;
+use crate::view::screens::plan;
 use crate::widgets::memo::memo;
 use crate::widgets::{button, toggle};
 use notes::notes;
@@ -43,7 +43,7 @@ pub(crate) fn lecture(
         narration.prompt.get_or_insert_default().push(button);
     }
     let screens = send.store().screens();
-    let has_headlines = plan::has_headlines(&screens.plan, model);
+    let has_headlines = crate::screens::plan::has_headlines(&screens.plan, model);
     let mut buttons = vec![plan::rehearsal_button(&screens.plan, model, send)];
     if has_headlines {
         buttons.push(toggle(
@@ -63,7 +63,7 @@ pub(crate) fn lecture(
         buttons.push(button("present-why", "", tr(lang, "do.why"), send.on_click(WhyMsg::Toggle)));
     }
     let props = StripProps {
-        step_title: plan::step_title(&screens.plan, model),
+        step_title: crate::screens::plan::step_title(&screens.plan, model),
         frame: model
             .activity
             .demonstration()
@@ -73,7 +73,7 @@ pub(crate) fn lecture(
         lang,
         lesson_state: model.activity.lesson().cloned(),
         cards: stops::planned_cards(model),
-        takeaway: plan::takeaway(&screens.plan, model),
+        takeaway: crate::screens::plan::takeaway(&screens.plan, model),
         stop,
         lecture: model.presentation.lecture.clone(),
         challenge,
@@ -82,7 +82,7 @@ pub(crate) fn lecture(
         notice: model.page_notice(),
         busy: model.progress(),
         what_if: activities::what_if::projected(model).or_else(|| activities::answer_story::projected(model)),
-        own_question: screens.plan.asked_question(model).map(|asked| asked.below_picture(lang, send)),
+        own_question: screens.plan.asked_question(model).map(|asked| plan::below_picture(&asked, lang, send)),
         offers_what_ifs: model.offers_what_ifs(),
         values: crate::widgets::values(&model.lesson_values()),
         send: send.clone(),

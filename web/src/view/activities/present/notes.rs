@@ -9,9 +9,9 @@ use crate::activities::lesson::stops::{self, Stop};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::platform::dom;
-use crate::screens::plan;
 use crate::view::activities;
 use crate::view::props::Dispatcher;
+use crate::view::screens::plan;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
 use kraftscope_tutorials::{Card, CardContent, Goal, Predict, first_sentence};
 use yew::prelude::*;
@@ -20,7 +20,7 @@ use yew::prelude::*;
 pub(super) fn notes(model: &Model, send: &Dispatcher) -> Html {
     let lang = model.lang;
     if model.shows_whiteboard() {
-        let key = crate::screens::whiteboard::answer_key(&send.store().screens().whiteboard, model);
+        let key = crate::view::screens::whiteboard::answer_key(&send.store().screens().whiteboard, model);
         return html! { <div class="notes" data-testid="notes"><p class="notes-clock"><Elapsed send={send.clone()} /></p>{ key }</div> };
     }
     let stop = stops::stop(model);
