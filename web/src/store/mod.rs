@@ -23,7 +23,7 @@ use crate::i18n::{Lang, tr};
 use crate::input::keys::{self, Press};
 use crate::model::activity::Intent;
 use crate::model::job::SYNC_SLICES;
-use crate::model::{ActivityMsg, Effect, Model, Msg, PageMsg, PresentMsg, Tab, TextMsg, Theme};
+use crate::model::{Effect, Model, Msg, PageMsg, PresentMsg, Tab, TextMsg, Theme};
 use crate::platform::frame::{FrameTimes, Frames, Layout, Tick};
 use crate::platform::speaker::SpeakerWindow;
 use crate::platform::{dom, files, frame_loop, history, keyboard};
@@ -352,7 +352,7 @@ impl Store {
                 store.on_change(Callback::noop());
                 if let Some(msg) = store.message_at_mount.take() {
                     // A page from the URL already has its history entry.
-                    if matches!(msg, Msg::Activity(ref msg) if matches!(msg.intent(), Intent::Visit(_))) {
+                    if matches!(msg.intent(), Some(Intent::Visit(_))) {
                         store.router.begin();
                     }
                     store.dispatch(msg.into());

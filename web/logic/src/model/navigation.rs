@@ -4,7 +4,7 @@
 
 use super::activity::{Activity, Intent, Permissions, Profile};
 use super::saved::{SavedActivity, SavedStage};
-use super::{ActivityMsg, Context, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
+use super::{Context, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::run::session::has_actions;
@@ -40,7 +40,7 @@ impl Section {
 pub(super) fn needs_stage(msg: &Msg) -> bool {
     match msg {
         Msg::Time(msg) => *msg != TimeMsg::Pause,
-        Msg::Activity(msg) => msg.intent() == Intent::Vary,
+        Msg::Activity(_) => msg.intent() == Some(Intent::Vary),
         Msg::Act(_) | Msg::Sequence(_) | Msg::Present(PresentMsg::Toggle) => true,
         Msg::Page(msg) => matches!(msg, PageMsg::Scene(_) | PageMsg::ShowTab(_) | PageMsg::ToggleLeft),
         _ => false,

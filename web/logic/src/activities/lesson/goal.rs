@@ -100,7 +100,9 @@ impl LessonState {
         if self.progress().shown {
             return;
         }
-        let (lesson, card, label) = (Rc::clone(&self.lesson), self.index, self.card_label());
+        let lesson = Rc::clone(&self.lesson);
+        let card = self.index;
+        let label = self.card_label();
         cx.request(move |model| {
             if model.homework_item().is_none() {
                 return;

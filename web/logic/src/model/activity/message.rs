@@ -52,6 +52,13 @@ pub enum Intent<'a> {
     Stay,
 }
 
+impl Msg {
+    /// What it means to the open activity, if it is an activity's message.
+    pub fn intent(&self) -> Option<Intent<'_>> {
+        if let Msg::Activity(msg) = self { Some(msg.intent()) } else { None }
+    }
+}
+
 /// Defines the enum, and passes each method on to the message in it.
 macro_rules! envelope {
     ($($variant:ident($msg:ty),)*) => {

@@ -1,7 +1,7 @@
 //! What an activity lets the user do. The model enforces it, and the views offer nothing else.
 
 use super::Intent;
-use crate::model::{ActivityMsg, Model, Msg, Notice, PageMsg, TimeMsg};
+use crate::model::{Model, Msg, Notice, PageMsg, TimeMsg};
 use kraftscope_core::beats::Position;
 use kraftscope_scenes::sequence::Horizon;
 use kraftscope_tutorials::{Beginning, Challenge};
@@ -143,7 +143,7 @@ impl Model {
             Msg::Page(PageMsg::Ask(_) | PageMsg::Scene(_)) | Msg::Viewpoint(_) => !inspect,
             Msg::Present(_) => !present && !self.presentation.is_on,
             Msg::Act(_) => matches!(act, Act::Never(_)),
-            Msg::Activity(msg) => msg.intent() == Intent::Vary && !vary,
+            Msg::Activity(_) => msg.intent() == Some(Intent::Vary) && !vary,
             _ => false,
         };
         if is_refused && let (Msg::Act(_) | Msg::Activity(_), Act::Never(Some(key))) = (msg, act) {
