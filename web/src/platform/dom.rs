@@ -68,6 +68,12 @@ pub(crate) fn changed(event: &Event) -> String {
     value(event.target())
 }
 
+/// Whether the `<details>` that has been toggled is open.
+pub(crate) fn is_open(event: &Event) -> bool {
+    let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+    target.is_some_and(|details| details.has_attribute("open"))
+}
+
 /// The id of the element that an event came from.
 pub(crate) fn target_id(event: &Event) -> String {
     event.target().map(|target| target.unchecked_into::<web_sys::Element>().id()).unwrap_or_default()

@@ -63,7 +63,7 @@ fn is_newcomer() -> bool {
 /// The initial state for the current URL: a link's target, the stored page, or the default cluster.
 pub(crate) fn open(lang: Lang, theme: Theme) -> (Opening, Screens, RunSlot) {
     let (slot, saved) = RunSlot::open(migrate);
-    let mut opening = content(saved.filter(|_| !is_fresh()), lang, theme);
+    let mut opening = content(if is_fresh() { None } else { saved }, lang, theme);
     let model = &mut opening.model;
     model.plain = is_plain();
     model.has_letter_keys = storage::load(LETTER_KEYS).as_deref() != Some("off");

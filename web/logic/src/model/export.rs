@@ -134,7 +134,7 @@ impl Model {
     /// The displayed scene at the last frame of the current beat, or as it is at a stop. Does not move the cursor.
     pub fn still(&self) -> Still {
         let subject = self.subject();
-        let shot = self.reel.shot().filter(|_| !experiment::is_between_beats(self));
+        let shot = if experiment::is_between_beats(self) { None } else { self.reel.shot() };
         let hidden = self.hidden();
         let now = match shot.filter(|shot| shot.beat.to.event > self.session.event()) {
             Some(shot) => {

@@ -56,8 +56,10 @@ impl RunSlot {
     pub fn open(migrate: Migrate) -> (RunSlot, Option<SavedPage>) {
         let is_new_tab = !has_page(Area::Tab);
         let page = load(if is_new_tab { Area::Shared } else { Area::Tab }, migrate);
-        for (name, text) in page.iter().filter(|_| is_new_tab).flat_map(|page| &page.views) {
-            Area::Tab.set(name, Some(text));
+        if is_new_tab && let Some(page) = &page {
+            for (name, text) in &page.views {
+                Area::Tab.set(name, Some(text));
+            }
         }
         (RunSlot { known: page.as_ref().map(Edits::of).unwrap_or_default(), migrate }, page)
     }

@@ -74,7 +74,9 @@ impl Compare {
             cx.follow();
             cx.request(move |model| {
                 model.recall_beat(true);
-                if let Some(index) = model.step_index().filter(|_| cursor.steps_before > 0) {
+                if cursor.steps_before > 0
+                    && let Some(index) = model.step_index()
+                {
                     model.show_step(index.saturating_sub(cursor.steps_before));
                 }
             });

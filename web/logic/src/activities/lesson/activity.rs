@@ -147,7 +147,9 @@ impl Activity for LessonState {
     }
 
     fn attempt(&self, model: &Model) -> Option<Attempt> {
-        self.now().goal.as_ref().filter(|_| self.passage.is_none())?;
+        if self.now().goal.is_none() || self.passage.is_some() {
+            return None;
+        }
         let lesson = self.own.as_deref().map_or_else(|| self.chapter.name.to_owned(), Attempt::name_of_text);
         let start = if self.now().script.is_empty() { self.start.event } else { self.ends };
         let moves = model.session.interventions().iter().filter(|done| done.event > start).count();

@@ -75,7 +75,7 @@ impl SavedLesson {
             cards.iter().enumerate().filter(|(card, it)| card != index && **it != Progress::default());
         SavedLesson {
             chapter: chapter.name.to_owned(),
-            own: own.as_deref().filter(|_| passage.is_none()).map(str::to_owned),
+            own: if passage.is_some() { None } else { own.as_deref().map(str::to_owned) },
             has_terms: !terms.is_empty(),
             passage: passage.map(|origin| origin.place().to_string()),
             card: Some(names.label(*index)),

@@ -2,8 +2,9 @@
 //! attempt.
 //!
 //! The frames open from the bottom up. Each activity's `restore` enters its frame as a user would have, from the frame
-//! beneath, and the model then shows the stored stage. A what-if inside a class is therefore three steps: the
-//! presentation, the lesson, and the what-if's choices. The plan's screen fetches the class's cues meanwhile.
+//! beneath, and the model then shows the stored stage. A class is no frame, but part of the presentation. So a
+//! what-if inside a class restores the presentation, then the lesson's frame, and then the what-if's, by repeating its
+//! choices. The plan's screen fetches the class's cues meanwhile.
 
 pub mod migrate;
 

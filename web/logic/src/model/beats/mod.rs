@@ -38,7 +38,7 @@ impl Model {
         }
         let shown = self.reel.shot().map(|shot| &*shot.beat);
         shown
-            .or_else(|| self.key_beat().filter(|_| self.rests_on_key_beat()))
+            .or_else(|| if self.rests_on_key_beat() { self.key_beat() } else { None })
             .map(|beat| self.caption_of(beat))
     }
 

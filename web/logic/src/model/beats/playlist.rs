@@ -42,7 +42,9 @@ impl Model {
             let index = exact.or_else(|| {
                 steps.rposition(|step| step.beat().is_some_and(|beat| beat.to.time == shown.time))
             });
-            if let Some(index) = index.filter(|_| shown > playlist.start) {
+            if shown > playlist.start
+                && let Some(index) = index
+            {
                 self.show_step(index);
             }
             return true;

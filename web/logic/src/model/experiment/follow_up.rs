@@ -83,7 +83,10 @@ pub(in crate::model) fn plan_fault(model: &mut Model, fault: TimedFault) -> bool
 /// Takes the follow-up out of the run, unless it has happened or the user has gone back before its action.
 pub(in crate::model) fn withdraw_follow_up(model: &mut Model) -> Option<Withdrawn> {
     let is_pending = has_follow_up(model);
-    let follow_up = model.experiment.follow_up.take().filter(|_| is_pending)?;
+    let follow_up = model.experiment.follow_up.take()?;
+    if !is_pending {
+        return None;
+    }
     let cursor = model.session.event();
     let later = model.session.interventions().iter().filter(|done| done.event > cursor);
     let interventions = later.copied().collect();

@@ -95,7 +95,10 @@ pub(in crate::model) fn unsettled(model: &Model, time: Time) -> Option<Unsettled
 
 /// Examines a large cluster as far as its next beat can reach, while `go_on` allows. Returns whether it has got there.
 pub(in crate::model) fn look_ahead(model: &Model, go_on: &mut dyn FnMut() -> bool) -> bool {
-    let Some((moves, index)) = Moves::at_cursor(model).filter(|_| model.session.is_large()) else {
+    if !model.session.is_large() {
+        return true;
+    }
+    let Some((moves, index)) = Moves::at_cursor(model) else {
         return true;
     };
     // Only the wait for a timeout is longer, and no result comes before that timeout.

@@ -95,7 +95,7 @@ impl Stops {
 
     /// The latest stop, unless playback has passed it or the run has been edited.
     pub(super) fn reached(&self, version: u64) -> Option<&Stop> {
-        self.all.last().filter(|_| self.reached_in == Some(version))
+        if self.reached_in == Some(version) { self.all.last() } else { None }
     }
 
     pub(super) const fn is_revisited(&self) -> bool {

@@ -3,8 +3,8 @@
 //! Saving walks the stack, and stores each frame as a [`SavedActivity`] and a [`SavedStage`]. Every `save` takes its
 //! struct apart without `..`, so a new field does not compile until it is stored or named as derived.
 //!
-//! Restoring has two parts, because the model knows no activity. [`Model::restored`] builds the shell and the user's
-//! own run at once. `activities::restore` then opens the frames above it, from the bottom up.
+//! Restoring has two parts, because the model knows no activity. [`Model::restored`] builds the shell and the bottom
+//! frame, whose run is loaded when it is first shown. `activities::restore` then opens the frames above it.
 
 mod stage;
 

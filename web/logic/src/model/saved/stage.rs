@@ -221,7 +221,10 @@ impl Model {
 
     /// Starts to load that run, unless it is there or on its way.
     pub fn load_stored_run(&mut self) {
-        let Some(stored) = self.restoring.as_ref().filter(|_| self.lacks_run && self.job.is_none()) else {
+        if !self.lacks_run || self.job.is_some() {
+            return;
+        }
+        let Some(stored) = &self.restoring else {
             return;
         };
         let text = stored.run.clone();
@@ -341,8 +344,10 @@ impl Context {
 
     /// Takes away the stage that is awaited, for a screen that has to fetch another run first.
     pub fn take_awaited_stage(&mut self) -> Option<SavedStage> {
-        let is_derived = !self.lacks_run && self.job.is_none();
-        self.restoring.take_if(|_| is_derived).map(|stage| *stage)
+        if self.lacks_run || self.job.is_some() {
+            return None;
+        }
+        self.restoring.take().map(|stage| *stage)
     }
 
     /// Shows a stored stage as soon as the activity has put its run there.

@@ -73,9 +73,13 @@ impl KeptWork {
 
     /// The text of the oldest run or attempt, if there are too many. The user has to be told before it is evicted.
     pub fn excess(&self) -> Option<&str> {
-        let run = self.runs.first().filter(|_| self.runs.len() > MAX_RUNS);
-        let attempt = self.attempts.first().filter(|_| self.attempts.len() > MAX_ATTEMPTS);
-        run.or(attempt.map(|attempt| &attempt.frame.stage)).map(|stage| stage.run.as_str())
+        if self.runs.len() > MAX_RUNS {
+            Some(&self.runs[0].run)
+        } else if self.attempts.len() > MAX_ATTEMPTS {
+            Some(&self.attempts[0].frame.stage.run)
+        } else {
+            None
+        }
     }
 
     /// A run replaces the earlier states of itself.

@@ -38,7 +38,8 @@ impl Reel {
         let restored = self.restored.as_ref().filter(|saved| own.is_none() && saved.is(&shot.beat));
         let found = || BeatSearch::of(&shot.beat, finder, stretch, session.key_records());
         let search = restored.map_or_else(found, |saved| saved.search.clone());
-        let is_caption_last = self.timing.filter(|_| self.is_moving()).map(|timing| timing.is_caption_last);
+        let is_caption_last =
+            if self.is_moving() { self.timing.map(|timing| timing.is_caption_last) } else { None };
         Some(SavedBeat { search, progress: shot.progress.to_bits(), is_caption_last })
     }
 

@@ -111,9 +111,9 @@ impl Assign {
         self.page.draft.resume(Kind::Homework);
         self.draft = Draft::read(self.page.draft.text());
         self.request_offers(cx);
-        match self.draft.earlier.as_ref().filter(|_| self.page.shows_link) {
-            Some(task) => request_link(task.text(), None, cx),
-            None => self.page.shows_link = false,
+        match &self.draft.earlier {
+            Some(task) if self.page.shows_link => request_link(task.text(), None, cx),
+            _ => self.page.shows_link = false,
         }
     }
 

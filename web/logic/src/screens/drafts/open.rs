@@ -77,7 +77,8 @@ impl OpenDraft {
     /// Changes the text, and saves it.
     pub(crate) fn edit(&mut self, kind: Kind, text: String) {
         if self.text() != text {
-            let replaced = self.text.replace(text).filter(|_| self.status == Status::Saved);
+            let replaced = self.text.replace(text);
+            let replaced = if self.status == Status::Saved { replaced } else { None };
             self.removed = None;
             self.save(kind, replaced.unwrap_or_default());
         }

@@ -27,7 +27,7 @@ impl Editor {
             self.panel.draft.open(Kind::Lesson, latest.unwrap_or_default());
             self.on_switch();
         }
-        let shown = lesson::lesson_text(cx.model).filter(|_| cx.model.page.is_none());
+        let shown = if cx.model.page.is_none() { lesson::lesson_text(cx.model) } else { None };
         let shows_other = shown.is_some_and(|text| fingerprint(&text) != self.panel.previewed);
         let has_acted = cx.model.is_private_run() && !cx.model.session.shown_interventions().is_empty();
         let has_draft = Kind::Lesson.drafts().iter().any(|text| text == self.panel.draft.text());

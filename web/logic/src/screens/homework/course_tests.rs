@@ -121,6 +121,7 @@ fn an_unfinished_challenge_continues_on_the_next_visit() {
 
     let mut next = visit(PLAIN, "", "");
     storage::testing::plant(KEY, &stored);
+    next.feed(crate::screens::Input::Storage);
     next.send(open);
     assert_eq!(next.model.session.interventions(), page.model.session.interventions());
     next.send(TimeMsg::Until("leader orders-0 = broker-2".into()));

@@ -197,7 +197,7 @@ impl Class {
     pub(super) fn store_bookmark(&mut self) {
         let Some((cue, began)) = self.cue.filter(|cue| *cue > 0).zip(self.began) else { return };
         let (index, part) = self.parts[cue];
-        let poll = self.poll.as_ref().filter(|_| matches!(part, Part::Drill { .. }));
+        let poll = if matches!(part, Part::Drill { .. }) { self.poll.as_ref() } else { None };
         let bookmark = Bookmark {
             plan: self.open.plan.name.clone(),
             step: self.open.plan.steps[index].name.clone(),

@@ -39,7 +39,9 @@ impl Plans {
         self.memory.seed = start.as_ref().map_or_else(|| browser::random(1000), |start| start.seed);
         let (mut class, first) = Class::begin(open, start.as_ref(), self.memory.seed, cx.model.lang);
         cx.send(PlanMsg::Start(address, class.cues(), first));
-        if let Some(start) = start.filter(|_| cx.model.cue_index().is_some()) {
+        if cx.model.cue_index().is_some()
+            && let Some(start) = start
+        {
             class.resume(first, &start);
         }
         self.class = Some(class);
@@ -108,7 +110,7 @@ impl Plans {
             return cx.send(PresentMsg::Toggle);
         }
         let Some(open) = self.taught(cx.model) else { return };
-        let start = Bookmark::of(&open.plan).filter(|_| self.memory.has_begun);
+        let start = if self.memory.has_begun { Bookmark::of(&open.plan) } else { None };
         let (mut class, _) = Class::begin(open, start.as_ref(), self.memory.seed, cx.model.lang);
         if let Some(start) = start {
             class.resume(cue, &start);

@@ -74,7 +74,7 @@ fn address_field(room: &Room, lang: Lang, link: &Link) -> Html {
     let error = if room.is_address_rejected { tr(lang, "code.address.invalid") } else { String::new() };
     let value = room.address.clone().or_else(links::hosted_address).unwrap_or_default();
     // After a reload, the field reports no change for what had been typed.
-    let typed = room.address.clone().filter(|_| !room.is_address_rejected);
+    let typed = if room.is_address_rejected { None } else { room.address.clone() };
     let onblur = typed.map(|address| link.on(AudienceMsg::SetAddress(address).into()));
     let field = html! {
         <input class="field" type="url" data-testid="code-address" placeholder="https://" {value} {onblur}

@@ -60,7 +60,9 @@ fn tiles(built_in: &[Plan], lang: Lang, link: &Link) -> Vec<Html> {
         for (index, address) in versions.iter().enumerate() {
             let name = if index == 0 { plan.name.clone() } else { format!("{}.{index}", plan.name) };
             let mut note = vec![tr(lang, "plan.edited")];
-            note.extend(particulars(address, lang).filter(|_| versions.len() > 1));
+            if versions.len() > 1 {
+                note.extend(particulars(address, lang));
+            }
             add(&name, address.to_string(), plan.title.clone(), blocks(&plan.summary), note.join(" · "));
         }
     }

@@ -19,8 +19,7 @@ pub(super) fn section(plans: &Plans, id: String, is_hidden: bool, content: Html,
     let open = plans.memory.fields.sections.contains(&id);
     let name = id.clone();
     let ontoggle = link.0.reform(move |event: Event| {
-        let is_open = event.target_dyn_into::<web_sys::Element>().is_some_and(|it| it.has_attribute("open"));
-        PlanEditorMsg::Section(name.clone(), is_open).into()
+        PlanEditorMsg::Section(name.clone(), crate::platform::dom::is_open(&event)).into()
     });
     html! { <details data-testid={id} {open} hidden={is_hidden} {ontoggle}>{ content }</details> }
 }

@@ -158,18 +158,15 @@ impl Work {
         let is_attempt = model.profile().is_attempt && !model.presentation.is_on;
         let is_at_work = model.is_private_run()
             || (is_attempt && model.activity.status().iter().all(|(_, it)| it != true));
-        let own = model
-            .session
-            .user_interventions()
-            .into_iter()
-            .filter(|_| is_at_work && model.playback.end().is_none());
+        let is_own = is_at_work && model.playback.end().is_none();
+        let own = if is_own { model.session.user_interventions() } else { Vec::new() };
         // A run's text describes a message instead of numbering it.
         let line = |done: &Intervention| {
             let line = model.session.line(&done.action);
             let end = done.action.message().and_then(|_| line.find(' ')).unwrap_or(line.len());
             line[..end].to_owned()
         };
-        let actions = own.map(line).collect();
+        let actions = own.into_iter().map(line).collect();
         Work { actions, records: model.coursework.records.clone() }
     }
 

@@ -10,5 +10,8 @@ pub(super) fn assigned_by_name(marks: &Marks, answer: usize) -> Vec<String> {
     let is_unique = || marks.all.iter().filter(|mark| mark.who == *who && mark.from == *from).count() == 1;
     let key = json!([who, from]).to_string();
     let names = marks.decisions.get(&key).or_else(|| Some(vec![marks.decisions.get(&key)?]));
-    names.filter(|_| is_unique()).unwrap_or_default()
+    match names {
+        Some(names) if is_unique() => names,
+        _ => Vec::new(),
+    }
 }
