@@ -1,5 +1,6 @@
 //! Saves the page's state to browser storage and the URL.
 
+use super::startup::DEPTH;
 use super::{Store, router};
 use crate::model::Model;
 use crate::model::saved::SavedPage;
@@ -84,6 +85,10 @@ pub(crate) fn keeps_run(model: &Model) -> bool {
 
 /// Stores the frames and the shell.
 pub(crate) fn save(model: &mut Model, slot: &mut storage::RunSlot) -> SaveResult {
+    // Without this choice, a stored page means an experienced user.
+    if storage::load(DEPTH).is_none() {
+        storage::save(DEPTH, if model.plain { "plain" } else { "full" });
+    }
     let address = router::is_written_by_page().then(history::fragment);
     let mut result = slot.save(SavedPage { address, ..model.save() });
     if let Some(run) = result.displaced.take() {

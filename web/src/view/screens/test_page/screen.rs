@@ -3,6 +3,7 @@
 use super::TestPage;
 use crate::model::Model;
 use crate::model::saved::SavedPage;
+use crate::platform::frame::Tick;
 use crate::platform::prerender;
 use crate::screens::{AppMsg, Screens};
 use crate::storage;
@@ -46,6 +47,8 @@ pub(in crate::view::screens) fn offer_field<M: Into<AppMsg> + 'static>(
 pub(in crate::view::screens) struct Screen {
     pub html: String,
     pub controls: Vec<Control>,
+    /// What the scene was drawn from.
+    pub tick: Option<Tick>,
 }
 
 impl TestPage {
@@ -65,6 +68,6 @@ impl TestPage {
         let renderer = LocalServerRenderer::<App>::with_props(AppProps { store: Rc::clone(&store) });
         let html = renderer.hydratable(false).render().now_or_never().expect("no component is suspended");
         store.swap_state(&mut self.page.model, &mut self.page.screens);
-        Screen { html, controls: CONTROLS.take().unwrap_or_default() }
+        Screen { html, tick: store.frames.last_tick(), controls: CONTROLS.take().unwrap_or_default() }
     }
 }

@@ -33,20 +33,25 @@ pub(super) enum Property {
     ReopenAddress,
     /// Someone else sees the same picture and result in the run's link.
     Link,
+    /// An exported picture is the one on the screen.
+    Export,
 }
 
 impl Property {
-    pub(super) const ALL: [Property; 5] = [
+    pub(super) const ALL: [Property; 6] = [
         Property::Reload,
         Property::BackAndForward,
         Property::Reopen,
         Property::ReopenAddress,
         Property::Link,
+        Property::Export,
     ];
 
     pub(super) fn check(self, page: &mut TestPage) -> Result<(), String> {
-        if self == Property::Link {
-            return check_link(page);
+        match self {
+            Property::Link => return check_link(page),
+            Property::Export => return check_export(page),
+            Property::Reload | Property::BackAndForward | Property::Reopen | Property::ReopenAddress => {}
         }
         // Like a browser's own menus, the page's close when it is left.
         let is_history = self == Property::BackAndForward;
@@ -64,7 +69,7 @@ impl Property {
             Property::BackAndForward => drop(page.back() && page.forward()),
             Property::Reopen => page.reopen(""),
             Property::ReopenAddress => page.reopen(&history::fragment()),
-            Property::Link => {}
+            Property::Link | Property::Export => {}
         }
         page.rest();
         page.save();
@@ -132,6 +137,17 @@ fn check_link(page: &mut TestPage) -> Result<(), String> {
     });
     compare(&picture_and_result(model), &theirs)
         .map_err(|error| format!("in a link, {error}\n  was: {}\n  now: {state}", summary(model)))
+}
+
+/// An export completes a beat that was paused halfway, and shows the true cluster instead of a point of view.
+fn check_export(page: &mut TestPage) -> Result<(), String> {
+    if page.model.reel.is_moving() || page.model.shown_viewpoint().is_some() {
+        return Ok(());
+    }
+    let tick = page.render().tick.expect("the scene is drawn");
+    let still = page.model.still();
+    let is_same = still.now == tick.now && still.shot == tick.shot;
+    if is_same { Ok(()) } else { Err(format!("the export differs\n  was: {}", summary(&page.model))) }
 }
 
 fn picture_and_result(model: &Model) -> String {
