@@ -33,7 +33,7 @@ pub(super) fn editor(lab: &Lab, link: &Link) -> Html {
                         onkeydown={keys(lab, link)}
                         onblur={link.on(LabMsg::Dismiss.into())} onpointerdown={link.on(LabMsg::Dismiss.into())} />
                 </div>
-                <ul class="lab-suggestions" id="lab-suggestions" data-testid="lab-suggestions" role="listbox" aria-label={tr(lang, "lab.panel.suggestions")}
+                <ul class="lab-suggestions" id="lab-suggestions" data-testid="lab-suggestions" role="listbox" aria-label={tr(lang, "lab.suggestions")}
                     hidden={lab.panel.suggestions.is_empty()} onmousedown={|event: MouseEvent| event.prevent_default()}>
                     { for (0..lab.panel.suggestions.len()).map(|index| suggestion(lab, index)) }
                 </ul>

@@ -37,7 +37,7 @@ pub(crate) fn view(lab: &Lab, model: &Model, link: &Link) -> Html {
             return widgets::failure(lang, "labs-error", why, vec![retry]);
         }
     };
-    let label = |name: &str| tr(lang, &format!("lab.panel.tab.{name}"));
+    let label = |name: &str| tr(lang, &format!("lab.tab.{name}"));
     let tab_button = |(tab, name)| {
         widgets::toggle(
             &format!("lab-tab-{name}"),
