@@ -60,7 +60,7 @@ fn show(message: &str) -> Option<()> {
         Some(element)
     };
     add("p", text(0))?;
-    if let Some(saved) = storage::load("session") {
+    if let Some(saved) = storage::run::last_text() {
         add("p", text(4))?;
         let area = add("textarea", &saved)?;
         let _ = area.set_attribute("readonly", "");

@@ -51,6 +51,13 @@ pub fn exists() -> bool {
     [Area::Tab, Area::Shared].into_iter().any(has_page)
 }
 
+/// The text of the run that this tab showed when it last saved, or else of the nearest frame beneath it that has one.
+pub fn last_text() -> Option<String> {
+    let page: SavedPage = serde_json::from_str(&Area::Tab.get(KEY)?).ok()?;
+    let stages = page.place.frames.into_iter().rev().map(|frame| frame.stage).chain([page.own]);
+    stages.map(|stage| stage.run).find(|run| !run.is_empty())
+}
+
 impl RunSlot {
     /// Call this when the page starts. Returns this tab's page, or else the copy.
     pub fn open(migrate: Migrate) -> (RunSlot, Option<SavedPage>) {
