@@ -187,7 +187,12 @@ impl Situation<'_> {
         let wait = format!("run {}ms", WRITE_TIME.as_millis());
         let mut lines = vec![links("cut"), vec![write.to_owned(), wait.clone(), format!("crash {leader}")]];
         let can_fail_over = match self.view.mode.replication() {
-            ReplicationPlane::Raft => 2 * followers.len() > row.replicas.len() as usize,
+            ReplicationPlane::Raft => followers.iter().any(|candidate| {
+                let votes = followers.iter().filter(|voter| {
+                    *voter == candidate || are_connected(self.history.sim(), **voter, *candidate)
+                });
+                2 * votes.count() > row.replicas.len() as usize
+            }),
             ReplicationPlane::Isr => {
                 working_controller(self.history.sim()).is_some()
                     && followers.iter().any(|node| row.isr.contains(*node))
