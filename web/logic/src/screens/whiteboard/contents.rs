@@ -37,12 +37,20 @@ impl Contents {
     pub(super) fn of_address(address: &str) -> Option<Contents> {
         if address.contains('\n') {
             let text = address.strip_prefix(&format_line()).unwrap_or(address);
-            return Some(Contents::default().with_text(text.trim_end().to_owned()));
+            return Some(Contents::of_text(text.trim_end()));
         }
         let example = Example::find(address).or_else(|| Example::find(address.rsplit_once('-')?.0))?;
         let named = (0..example.frames.len()).find(|&frame| frame_address(example, frame) == address);
         let frame = named.or((example.id == address).then_some(example.key_frame))?;
         Some(Contents { example: Some((example, frame)), ..Contents::of(example.drawing(frame)?) })
+    }
+
+    /// If a line has an error, the picture shows the other lines.
+    fn of_text(text: &str) -> Contents {
+        let contents = Contents::default().with_text(text.to_owned());
+        let Some(error) = &contents.error else { return contents };
+        let others = (1..).zip(text.split_inclusive('\n')).filter(|(number, _)| *number != error.line);
+        contents.with_text(others.map(|(_, line)| line).collect()).with_text(text.to_owned())
     }
 
     pub(super) fn address(&self) -> String {
@@ -105,4 +113,17 @@ pub fn frame_letter(frame: usize) -> char {
 
 pub fn frame_address(example: &Example, frame: usize) -> String {
     format!("{}-{}", example.id, frame_letter(frame))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_link_to_a_text_with_an_unfinished_line_has_its_picture() {
+        let drawn = Contents::of(Drawing::new(Kind::Partition, vec![Row::new(&[1, 1, 1, 1]); 3]));
+        let typed = drawn.with_text(format!("{}\nhalf typed ro", drawn.text));
+        assert!(typed.error.is_some());
+        assert_eq!(Contents::of_address(&typed.address()), Some(typed));
+    }
 }
