@@ -81,6 +81,8 @@ pub struct Grading {
     has_layout: bool,
     /// The files of an earlier visit were not kept, and none have been added since.
     pub lacks_files: bool,
+    /// The user has been on another page, where a task that the answers lack may have been added.
+    is_retry_due: bool,
     pub status: String,
     pub marks: Option<Marks>,
     /// The language and the titles of the items in the latest report.
@@ -127,9 +129,14 @@ impl Grading {
         if cx.model.page == Some(Page::Grading) {
             cx.load_catalog();
             self.load(cx);
+            if std::mem::take(&mut self.is_retry_due) && self.marks.is_none() {
+                self.grade(cx);
+            }
             if self.wording != self.current_wording(cx) {
                 self.request_report(cx);
             }
+        } else {
+            self.is_retry_due = !self.inputs.files.is_empty();
         }
     }
 

@@ -145,6 +145,16 @@ fn answers_without_their_task_say_what_is_missing() {
 }
 
 #[test]
+fn answers_are_graded_once_their_task_has_been_added_on_another_page() {
+    let mut page = TestPage::open("grade");
+    page.send(GradingMsg::Add(vec![answer("Anna")]));
+    page.go("learn");
+    assign::remember(&task().text());
+    page.go("grade");
+    assert_eq!(page.screens.grading.marks.as_ref().map(|marks| marks.all.len()), Some(1));
+}
+
+#[test]
 fn unreadable_files_are_not_blamed_on_a_missing_task() {
     let mut page = TestPage::open("grade");
     page.send(GradingMsg::Add(vec![file("notes.md", "Sorry, I was ill.")]));
