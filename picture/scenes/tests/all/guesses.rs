@@ -67,9 +67,9 @@ fn no_letter_of_a_lessons_question_covers_a_text() {
 /// A card's picture on a phone, with its pins or the letters of its options.
 fn on_phone(lesson: &Lesson, number: usize, style: MarkStyle) -> Picture {
     let card = &lesson.cards[number];
-    let history = lesson.opening(number).unwrap();
+    let history = lesson.opening(number).expect("the card opens");
     let names = history.names();
-    let (subject, hidden) = lesson.scene(number, &names).unwrap();
+    let (subject, hidden) = lesson.scene(number, &names).expect("the card has a scene");
     let options = || card.option_order().into_iter().map(|option| card.spots(option, &names)).collect();
     let spots = if style == MarkStyle::Pins { card.pins(&names) } else { options() };
     let guess = |(option, spots)| Guess { option, spots, status: GuessStatus::Right };

@@ -73,7 +73,7 @@ pub(crate) fn slide(screens: &Screens, model: &Model, link: &Link) -> Html {
         (Part::Vote { .. }, _) => {
             let asked = plans.asked_question(model);
             let parts = asked.iter().flat_map(|asked| {
-                [text("h1", "", &asked.own.question), own_question::choices(&asked, lang, link)]
+                [text("h1", "", &asked.own.question), own_question::choices(asked, lang, link)]
             });
             ("question", [heading("p", "plan-above")].into_iter().chain(parts).collect())
         }

@@ -37,9 +37,10 @@ pub(in crate::view::screens) fn offer(control: Control) {
 
 pub(in crate::view::screens) fn offer_field<M: Into<AppMsg> + 'static>(
     make: impl Fn(String) -> M + 'static,
-) -> impl Fn(String) -> AppMsg {
-    let make = Rc::new(move |text| make(text).into());
-    offer(Control::Field(make.clone()));
+) -> impl Fn(String) -> M {
+    let make = Rc::new(make);
+    let offered = make.clone();
+    offer(Control::Field(Rc::new(move |text| offered(text).into())));
     move |text| make(text)
 }
 
