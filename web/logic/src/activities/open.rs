@@ -11,7 +11,7 @@ use crate::activities::lesson::LessonMsg;
 use crate::activities::lesson::passage::{OpenPassage, Start};
 use crate::address::{Address, Page, Place};
 use crate::model::activity::Intent;
-use crate::model::{ActivityMsg, Effect, LinkMsg, Model, Msg, PageMsg, RunMsg};
+use crate::model::{ActivityMsg, Effect, LinkMsg, Model, Msg, Overlay, PageMsg, RunMsg};
 use kraftscope_core::compare::Dimension;
 use kraftscope_core::scenario::stand_ins;
 use kraftscope_grading::Task;
@@ -96,6 +96,8 @@ fn go(model: &mut Model, address: Address) -> Vec<Effect> {
     }
     model.plain = address.plain.unwrap_or(model.plain);
     model.presentation.plan = None;
+    // Its commands are for the run that is being left.
+    model.overlay.take_if(|overlay| *overlay == Overlay::Search);
     let is_run = matches!(address.place, Place::Run(_));
     effects.push(Effect::ApplyAppearance);
     if model.page.is_some() && !model.welcome && model.place_of_activity().as_ref() == Some(&address.place) {

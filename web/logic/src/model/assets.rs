@@ -76,7 +76,7 @@ impl AssetCache {
     }
 
     /// The frames that are restored when their texts arrive.
-    pub(super) fn awaited_place(&self) -> Option<&SavedPlace> {
+    pub(crate) fn awaited_place(&self) -> Option<&SavedPlace> {
         match &self.waiting.as_ref()?.retry {
             Msg::Activity(msg) if let Intent::Restore(place) = msg.intent() => Some(place),
             _ => None,

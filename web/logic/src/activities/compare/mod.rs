@@ -122,6 +122,8 @@ pub(crate) struct SavedComparison {
     pub(crate) text: String,
     pub(crate) is_revealed: bool,
     pub(crate) axis: Span,
+    /// The line of each step in the text that the user opened, if any. The link's text has other lines.
+    pub(crate) line_numbers: Vec<Option<u32>>,
 }
 
 /// One variant after its script.
@@ -228,7 +230,13 @@ pub fn caption(model: &Model) -> Option<Caption> {
 
 /// Opens a stored comparison.
 pub(crate) fn restore(model: &mut Model, saved: SavedComparison) {
-    load(model, &saved.text, link::cursor(&saved.text));
+    let setup = link::setup(&saved.text).map(|mut setup| {
+        for (index, step) in setup.script.steps.iter_mut().enumerate() {
+            step.number = saved.line_numbers.get(index).copied().flatten();
+        }
+        setup
+    });
+    open_read(model, setup, &saved.text, link::cursor(&saved.text));
     if let OpenActivity::Comparison(compare) = &mut model.activity {
         compare.is_revealed |= saved.is_revealed;
         compare.axis = saved.axis;
@@ -302,8 +310,12 @@ impl Activity for Compare {
     }
 
     fn save(&self, model: &Model) -> SavedActivity {
-        let saved =
-            SavedComparison { text: self.link_text(model), is_revealed: self.is_revealed, axis: self.axis };
+        let saved = SavedComparison {
+            text: self.link_text(model),
+            is_revealed: self.is_revealed,
+            axis: self.axis,
+            line_numbers: self.setup.script.steps.iter().map(|step| step.number).collect(),
+        };
         SavedActivity::of(KIND, &saved)
     }
 
@@ -384,7 +396,12 @@ fn begin(model: &mut Model) {
 }
 
 fn load(model: &mut Model, text: &str, cursor: Cursor) {
-    match link::setup(text) {
+    open_read(model, link::setup(text), text, cursor);
+}
+
+/// Opens the setup that was read from `text`, or reports its error.
+fn open_read(model: &mut Model, setup: Result<Setup, String>, text: &str, cursor: Cursor) {
+    match setup {
         Ok(setup) => {
             open(model, setup, cursor);
             if let OpenActivity::Comparison(compare) = &mut model.activity {

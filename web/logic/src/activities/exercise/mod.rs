@@ -123,7 +123,7 @@ impl ExerciseState {
             ExerciseMsg::Reveal(text) => match Session::begin(&text) {
                 Ok((session, reading)) => {
                     self.replace_recording(cx, session, false);
-                    cx.request(|model| model.begin_job(Job::Read(Box::new(reading), text)));
+                    cx.request(|model| load_recording(model, Job::Read(Box::new(reading), text)));
                 }
                 Err(what) => return cx.request_effects(|model| model.not_loaded(what)),
             },
@@ -196,6 +196,15 @@ impl ExerciseState {
         } else {
             cx.follow();
         }
+    }
+}
+
+/// A stored stage waits until the screen has also sent its moment, which would otherwise replace the stored one.
+fn load_recording(model: &mut Model, job: Job) {
+    let stored = model.take_awaited_stage();
+    model.begin_job(job);
+    if let Some(stage) = stored {
+        model.await_stage(stage);
     }
 }
 

@@ -99,7 +99,14 @@ impl SavedLesson {
                 let terms = if self.has_terms { model.terms() } else { Vec::new() };
                 LessonState::open(Chapter::OWN, text, terms).map_err(OpenError::Invalid)
             }
-            (None, Some(chapter)) => load_lesson(model, chapter, again),
+            (None, Some(chapter)) => {
+                let mut state = load_lesson(model, chapter, again)?;
+                // A class does not wait for the glossary either.
+                if !self.has_terms && model.presentation.plan.is_some() {
+                    state.terms = Rc::default();
+                }
+                Ok(state)
+            }
             (None, None) => Err(OpenError::Unknown(self.chapter.clone())),
         }
     }

@@ -94,7 +94,7 @@ fn revisit(model: &mut Model, run_id: Option<u32>, link: Option<Box<Address>>) -
 }
 
 fn restore_place(model: &mut Model, place: &Rc<SavedPlace>) -> Vec<Effect> {
-    let SavedPlace { frames, page, presentation, dialog } = &**place;
+    let SavedPlace { frames, page, presentation, dialog, suspended_card } = &**place;
     let had_notes = model.presentation.lecture.notes;
     model.presentation.restore(presentation);
     model.presentation.plan = presentation.class.clone().map(|SavedClass { address, cue, is_suspended }| {
@@ -105,6 +105,7 @@ fn restore_place(model: &mut Model, place: &Rc<SavedPlace>) -> Vec<Effect> {
         model.leave_all();
     }
     model.page = None;
+    model.suspended_card = suspended_card.as_deref().and_then(place_of);
     let again = Msg::from(RestoreMsg::Place(Rc::clone(place)));
     let mut effects = match frames.iter().try_for_each(|frame| restore_frame(model, frame, &again)) {
         Err(OpenError::AssetsMissing(fetches)) => return fetches,

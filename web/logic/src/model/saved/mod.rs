@@ -42,8 +42,6 @@ pub struct SavedPage {
     /// What the screens have stored about their own state, by name.
     pub views: BTreeMap<String, String>,
     pub shelf: SavedShelf,
-    /// The link to the card that the user left by changing the mode, release or seed.
-    pub suspended_card: Option<String>,
     pub controls: Option<SavedControls>,
 }
 
@@ -57,6 +55,8 @@ pub struct SavedPlace {
     pub page: Option<String>,
     pub presentation: SavedPresentation,
     pub dialog: Option<Overlay>,
+    /// The link to the card that the user left by replacing its run.
+    pub suspended_card: Option<String>,
 }
 
 /// An activity and its stage.
@@ -134,10 +134,10 @@ impl Model {
             page: _,
             overlay: _,
             presentation: _,
+            suspended_card: _,
             shelf,
             step,
             more,
-            suspended_card,
             // Progress is stored as it is made, because tabs share it.
             coursework,
             // So are preferences.
@@ -171,7 +171,6 @@ impl Model {
             homework: coursework.homework.as_ref().map(|homework| homework.text.to_string()),
             views: BTreeMap::new(),
             shelf: shelf.save(),
-            suspended_card: suspended_card.as_ref().map(Place::to_string),
             controls: Some(controls),
         }
     }
@@ -188,6 +187,7 @@ impl Model {
             page: self.page.clone().map(|page| Place::Page(page).to_string()),
             presentation: self.presentation.save(),
             dialog: self.overlay.clone().filter(Overlay::is_modal),
+            suspended_card: self.suspended_card.as_ref().map(Place::to_string),
         }
     }
 
@@ -207,20 +207,10 @@ impl Model {
 impl Context {
     /// Restores what is not part of a frame.
     pub fn restore_shell(&mut self, saved: &SavedPage) {
-        let SavedPage {
-            format: _,
-            address: _,
-            own: _,
-            place: _,
-            views: _,
-            homework,
-            shelf,
-            suspended_card,
-            controls,
-        } = saved;
+        let SavedPage { format: _, address: _, own: _, place: _, views: _, homework, shelf, controls } =
+            saved;
         self.coursework.homework = homework.as_deref().and_then(Homework::read);
         self.shelf.restore(shelf.clone());
-        self.suspended_card = suspended_card.as_deref().and_then(place_of);
         if let Some(SavedControls { pace, step, has_stops, more }) = *controls {
             self.player.pace = pace;
             self.player.has_stops = has_stops;

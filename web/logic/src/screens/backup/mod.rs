@@ -138,7 +138,8 @@ impl Backup {
         if !std::mem::replace(&mut self.is_loaded, true) {
             self.stage = StoredStage::load().stage;
         }
-        if cx.model.overlay != Some(Overlay::Backup) && self.stage != Stage::Start {
+        let dialog = cx.model.assets.awaited_place().map_or(&cx.model.overlay, |place| &place.dialog);
+        if *dialog != Some(Overlay::Backup) && self.stage != Stage::Start {
             self.show(Stage::Start);
         }
         if self.restore.take_if(|restore| restore.advance(cx)).is_some() {

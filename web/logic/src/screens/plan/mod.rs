@@ -44,8 +44,8 @@ use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::input::keys::Press;
 use crate::links;
-use crate::model::Msg;
-use crate::model::{Model, PageMsg, PresentMsg, TimeMsg};
+use crate::model::activity::Intent;
+use crate::model::{ActivityMsg, Model, Msg, PageMsg, PresentMsg, TimeMsg};
 use bookmark::Bookmark;
 use class::{Class, Part};
 use kraftscope_core::normalise::fold;
@@ -170,6 +170,10 @@ pub struct Plans {
     awaits_notes: bool,
     /// The lecturer has done nothing since they left a rehearsal, so the browser's history can lead back into it.
     has_left_rehearsal: bool,
+    /// The name of the plan that was deleted last.
+    deleted: Option<String>,
+    /// The last message did not ask for a place itself, so the browser's history has chosen any new one.
+    is_returning: bool,
     /// The cue and the place within it that were stored last.
     stored_place: Option<(usize, CuePlace)>,
 }
@@ -225,11 +229,14 @@ impl Plans {
 
     /// Sees every message before it is handled.
     pub(super) fn note_message(&mut self, msg: &AppMsg) {
+        self.is_returning =
+            matches!(msg, AppMsg::Model(Msg::Activity(msg)) if matches!(msg.intent(), Intent::Stay));
         self.has_left_rehearsal &=
             !matches!(msg, AppMsg::Plan(_) | AppMsg::Model(Msg::Page(_) | Msg::Present(_)));
     }
 
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        self.skip_deleted(cx);
         let lang = cx.model.lang;
         let needs_list = cx.model.page == Some(Page::Teach) || matches!(self.open, Some(Err(_)));
         if needs_list && self.list_lang.replace(lang) != Some(lang) {

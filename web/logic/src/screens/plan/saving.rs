@@ -188,6 +188,18 @@ impl Plans {
         cx.send(PageMsg::Show(Page::Plan(self.memory.draft.text().to_owned())));
     }
 
+    /// Shows the list if Back has led to a deleted plan. Opening it would store it again, which is left to *Undo*.
+    pub(super) fn skip_deleted(&self, cx: &mut Context<'_>) {
+        if self.is_returning
+            && let (Some(name), Some(Page::Plan(address))) = (&self.deleted, &cx.model.page)
+            && let Ok((edits, annotations)) = Edits::read(address)
+            && shelf::name(&edits.plan, annotations.id) == *name
+            && !shelf::plans().contains_key(name)
+        {
+            cx.send(PageMsg::Show(Page::Teach));
+        }
+    }
+
     /// Returns to the built-in plan, or deletes the lecturer's own.
     pub(super) fn discard(&mut self, cx: &mut Context<'_>) {
         let Some((name, (address, _))) = self.opened().map(shelf::name_of).zip(self.key.clone()) else {
@@ -198,7 +210,8 @@ impl Plans {
             return cx.send(PageMsg::Show(Page::Plan(name)));
         }
         let deleted = shelf::plans().remove(&name).unwrap_or(address);
-        shelf::remove(name);
+        shelf::remove(name.clone());
+        self.deleted = Some(name);
         self.memory.draft.open(Kind::Plan, String::new());
         self.key = None;
         self.open = None;

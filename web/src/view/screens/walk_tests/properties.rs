@@ -1,12 +1,13 @@
 //! What must hold after any step of a walk.
 
 use crate::activities::challenge::ChallengeMsg;
-use crate::address::{Address, Place};
+use crate::address::{Address, Page, Place};
 use crate::model::coursework::name_of;
 use crate::model::coursework::record::Record;
 use crate::model::{ActMsg, Model, Msg, Overlay, RunMsg, experiment};
 use crate::platform::history;
 use crate::screens::AppMsg;
+use crate::screens::grading::GradingMsg;
 use crate::storage;
 use crate::store::saving;
 use crate::view::app::narration;
@@ -56,6 +57,11 @@ impl Property {
         // Like a browser's own menus, the page's close when it is left.
         let is_history = self == Property::BackAndForward;
         page.model.overlay.take_if(|overlay| is_history || !Overlay::is_modal(overlay));
+        // Students' answers must not outlast the tab, so neither does the text that is pasted to be graded.
+        let is_closed = matches!(self, Property::Reopen | Property::ReopenAddress);
+        if is_closed && page.model.page == Some(Page::Grading) {
+            page.send(GradingMsg::Type(String::new()));
+        }
         page.rest();
         // Nothing is stored of a visit that has only looked at the first screen.
         if !saving::keeps_run(&page.model) {
