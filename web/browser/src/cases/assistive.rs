@@ -155,6 +155,8 @@ fn is_silent(page: &mut Page) -> Result<()> {
 fn turns_off_letters(page: &mut Page) -> Result<()> {
     page.press(&["?", "Tab", "Space", "Tab"])?;
     page.wait_until("document.activeElement.closest('[data-testid=help]')")?;
+    // A dialog would still be open after the reload.
+    page.press(&["Escape"])?;
     page.reload()?;
     page.press(&["1", "k", "?"])?;
     page.wait_for_paint()?;
