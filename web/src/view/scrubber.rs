@@ -83,7 +83,8 @@ fn flags(model: &Model) -> Vec<Flag> {
 /// The scrubber of the displayed run.
 pub(super) fn scrubber(model: &Model, send: &Dispatcher) -> Html {
     let extent = extent(reached(model));
-    let branch_count = model.session.branch_count();
+    // Almost any action cuts off a future that was simulated ahead. *Timeline* lists that branch too.
+    let branch_count = if model.session.has_actions_elsewhere() { model.session.branch_count() } else { 1 };
     html! { <Scrubber lang={model.lang} {extent} flags={flags(model)} {branch_count} send={send.clone()} /> }
 }
 

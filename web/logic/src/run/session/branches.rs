@@ -137,6 +137,14 @@ impl Session {
         self.branches.others.len() + 1
     }
 
+    /// Whether another branch has an action that the current one lacks, and not just another future.
+    pub fn has_actions_elsewhere(&self) -> bool {
+        self.branches.others.iter().any(|branch| {
+            let own = self.interventions().iter().map(|done| Some((done.time, done.action)));
+            !own.take(branch.actions.len()).eq(branch.actions.iter().copied())
+        })
+    }
+
     /// How many old branches were removed to stay within [`MAX_BRANCHES`].
     pub const fn dropped_branch_count(&self) -> u32 {
         self.branches.dropped_count
