@@ -9,7 +9,7 @@ use crate::storage;
 /// The storage key.
 pub(super) const KEY: &str = "runs";
 
-/// Hands the stored work to the model, including that of other tabs.
+/// Hands the stored work to the model, including work from other tabs.
 pub fn load(model: &mut Model) {
     model.shelf.kept = storage::read(KEY);
 }

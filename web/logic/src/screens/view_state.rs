@@ -22,7 +22,7 @@ pub trait View: Default + Serialize + DeserializeOwned {
         store(Self::KEY, self);
     }
 
-    /// The storage key of one of several values of this type, such as that of one lab.
+    /// The storage key of one of several values of this type, such as one lab's panel.
     fn key_of(name: &str) -> String {
         format!("{}.{name}", Self::KEY)
     }

@@ -1,6 +1,6 @@
 //! Plays the story of a lesson's wrong answer, step by step, up to its harm.
 //!
-//! It is an excursion, like a what-if: the page's address remains that of the lesson.
+//! It is an excursion, like a what-if: the page keeps the lesson's address.
 
 #[cfg(test)]
 mod tests;

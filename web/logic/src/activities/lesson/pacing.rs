@@ -191,7 +191,7 @@ impl LessonState {
     }
 }
 
-/// Times a beat that playback has not found itself, such as that of an action, before it plays.
+/// Times a beat that playback has not found itself, such as an action's beat, before it plays.
 pub(super) fn time_shown_beat(model: &mut Model) {
     if model.job.is_none() && model.plays_beats() {
         caption_for_timing(model, false);

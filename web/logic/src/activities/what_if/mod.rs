@@ -1,8 +1,8 @@
 //! What-ifs: the answer to a "what if?" in a lesson or a presentation.
 //!
 //! A what-if suspends the activity and plays a changed copy of its run, beat by beat, up to an outcome. A further
-//! assumption adds to the same what-if. Invariant: nothing beneath a what-if changes, and the page's address remains
-//! that of the suspended activity.
+//! assumption adds to the same what-if. Invariant: nothing beneath a what-if changes, and the page keeps the
+//! suspended activity's address.
 
 mod assumption;
 mod choices;

@@ -67,7 +67,7 @@ impl Session {
         all.iter().enumerate().map(info).collect()
     }
 
-    /// A name for the run with this text, like that of a branch. The run is not replayed.
+    /// Names the run with this text in the same way as a branch. The run is not replayed.
     pub fn name_of(text: &str, lang: Lang) -> Option<String> {
         let (session, _) = Session::begin(text).ok()?;
         let names = session.history.script_names();
