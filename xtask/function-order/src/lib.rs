@@ -2,7 +2,8 @@
 //!
 //! Instances of a generic function are almost identical, but gzip finds a repetition only within 32 kB, and wasm-bindgen
 //! sorts functions by size. Placing similar functions next to each other changes no instruction except the indexes of
-//! functions, so the module runs as before.
+//! functions and locals, so the module runs as before.
+mod locals;
 mod similarity;
 
 use anyhow::{Result, anyhow};
@@ -16,6 +17,8 @@ use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Payload, Type
 /// # Errors
 /// Fails if the module is invalid.
 pub fn reordered(wasm: &[u8]) -> Result<Vec<u8>> {
+    let wasm =
+        &locals::aligned(wasm).map_err(|error| anyhow!("cannot renumber the module's locals: {error}"))?;
     let mut imports = 0;
     let mut bodies = Vec::new();
     for payload in Parser::new(0).parse_all(wasm) {

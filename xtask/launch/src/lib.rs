@@ -28,11 +28,19 @@ pub const FULL_VAR: &str = "KRAFTSCOPE_FULL";
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 /// The packages of the page and its worker. Each has a binary of the same name.
 pub const PAGE_PACKAGES: [&str; 2] = ["kraftscope-web", "kraftscope-worker"];
+/// The profile of the published page.
+pub const WASM_RELEASE: &str = "wasm-release";
+/// Keeps functions that need much stack from being inlined into that page. A merged stack frame gives the same code other
+/// offsets in every function, which compresses badly. Stable Cargo has no flags for a single profile.
+const SMALL_FRAMES: &str = "target.wasm32-unknown-unknown.rustflags=['-Cllvm-args=-inline-max-stacksize=16']";
 
 /// Cargo's arguments to compile some of the page's binaries. They select both packages, so that the features of shared
 /// dependencies are the same and nothing is compiled twice.
 pub fn page_build_args<'a>(binaries: &[&'a str], profile: &'a str) -> Vec<&'a str> {
     let mut args = vec!["build", "--target", WASM_TARGET, "--profile", profile];
+    if profile == WASM_RELEASE {
+        args.extend(["--config", SMALL_FRAMES]);
+    }
     args.extend(PAGE_PACKAGES.into_iter().flat_map(|package| ["--package", package]));
     args.extend(binaries.iter().flat_map(|binary| ["--bin", binary]));
     args

@@ -307,7 +307,7 @@ impl<'a> Options<'a> {
     /// CI and a full run test the release build, which is the one that users get.
     fn build_page(&self) -> Option<Job> {
         let is_release = self.strict || self.suite != Suite::Browser && !self.is_quick();
-        let profile = if is_release { "wasm-release" } else { "wasm-dev" };
+        let profile = if is_release { launch::WASM_RELEASE } else { "wasm-dev" };
         self.tests_page().then(|| Job::new(PAGE, 960, cargo::build_page(&launch::PAGE_PACKAGES, profile)))
     }
 

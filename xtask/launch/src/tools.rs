@@ -26,16 +26,16 @@ impl Tool {
     pub(crate) fn of(command: &str, args: &[String]) -> Option<Self> {
         let has = |flag: &str| args.iter().any(|arg| arg == flag);
         let (package, page) = match command {
-            "serve" => ("xtask", Some(if has("--release") { "wasm-release" } else { "wasm-dev" })),
-            "page" => ("xtask", Some("wasm-release")),
+            "serve" => ("xtask", Some(if has("--release") { launch::WASM_RELEASE } else { "wasm-dev" })),
+            "page" => ("xtask", Some(launch::WASM_RELEASE)),
             "clients" | "scripts" | "tidy" | "docs" | "licenses" | "mutants" | "speed" => ("xtask", None),
             "lockstep" => ("kraftscope-lockstep", None),
             "twin" => ("kraftscope-twin", None),
-            "dist" | "package" => ("xtask-dist", Some("wasm-release")),
+            "dist" | "package" => ("xtask-dist", Some(launch::WASM_RELEASE)),
             "shots" | "picture" | "manual" | "animation" => ("browser-tests", Some("wasm-dev")),
             "browser-bench" if has("loading") => ("browser-tests", None),
             "browser-bench" => {
-                ("browser-tests", Some(if has("--dev") { "wasm-dev" } else { "wasm-release" }))
+                ("browser-tests", Some(if has("--dev") { "wasm-dev" } else { launch::WASM_RELEASE }))
             }
             _ => return None,
         };
@@ -69,7 +69,7 @@ impl Tool {
     /// Compiles the page in the foreground and the tool in the background, because neither saturates the CPU alone.
     /// Errors in the tool are reported later, when it is run.
     fn build_with_page(&self, profile: &str) -> Result<(), String> {
-        let page = if profile == "wasm-release" { SMALL_PAGE } else { PAGE };
+        let page = if profile == launch::WASM_RELEASE { SMALL_PAGE } else { PAGE };
         let generator = if self.generator.is_some() { ARTICLES } else { 0 };
         announce("compiling the page and its build tool", page + TOOL + generator);
         cargo::ensure_target()?;

@@ -23,7 +23,7 @@ impl Profile {
     fn name(self) -> &'static str {
         match self {
             Self::Dev => "wasm-dev",
-            Self::Release => "wasm-release",
+            Self::Release => launch::WASM_RELEASE,
         }
     }
 }
