@@ -1,5 +1,6 @@
 //! A demonstration in a plan. It shows one stored frame for each press, and an action starts a what-if.
 //!
+//! Frames can differ in their run and their scene, or share a position, so each is a playlist of its own.
 //! `rehearsal` records the frames in the sandbox. The worker derives them for a run that was only saved.
 
 mod rehearsal;
@@ -13,8 +14,9 @@ use crate::model::beats::find_beat;
 use crate::model::navigation::Section;
 use crate::model::saved::SavedActivity;
 use crate::model::{Context, Model, Notice, PresentMsg, TimeMsg};
+use crate::run::reel::playlist::{Content, Step};
 use crate::run::session::Session;
-use kraftscope_core::beats::{Beat, Subject};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_messages::demonstration::{CaptionPhrase, Demonstration, Frame, MarkedRecord};
 use kraftscope_scenes::Hit;
@@ -115,20 +117,6 @@ impl Activity for DemonstrationState {
     fn derives_run(&self) -> bool {
         true
     }
-
-    fn caption(&self, _: &Model, _: &Beat, _: Caption) -> Caption {
-        stored_caption(self.frame())
-    }
-
-    fn causes(&self, model: &Model) -> Vec<Hit> {
-        let record = |MarkedRecord { partition, broker, offset }: &MarkedRecord| {
-            let partition = Subject::parse(&format!("partition {partition}"), &model.session.names())
-                .ok()?
-                .partition()?;
-            Some(Hit::Record(partition, NodeId::parse(broker).ok()?, Offset(*offset)))
-        };
-        self.frame().marked.iter().filter_map(record).collect()
-    }
 }
 
 /// Shows a frame at rest. An index beyond the end means the last one.
@@ -180,27 +168,31 @@ fn stage(model: &mut Model, frame: &Frame) {
     model.viewpoint = frame.view.viewpoint.as_deref().and_then(|name| NodeId::parse(name).ok());
     let records = frame.key_records(model.session.history());
     model.session.set_key_records(records);
-    if let Some(beat) =
-        frame.beat.as_ref().and_then(|search| find_beat(search, model.session.history(), subject, records))
-    {
-        let is_past = beat.to.event < at.event;
-        model.player.jump(beat.from.time);
-        model.context.stage.reel.start_known(&mut model.context.stage.session, beat);
-        model.playback.step();
-        if !is_past {
-            return;
-        }
+    let beat =
+        frame.beat.as_ref().and_then(|search| find_beat(search, model.session.history(), subject, records));
+    let is_past = beat.as_ref().is_some_and(|beat| beat.to.event < at.event);
+    let content =
+        beat.map_or(Content::Still(at), |beat| Content::Beat { beat: Box::new(beat), last_start: None });
+    let marks = frame.marked.iter().filter_map(|record| mark(record, model)).collect();
+    model.play_step(Step { content, caption: Some(stored_caption(frame)), hold: None, marks });
+    if is_past {
         model.finish_beat();
         model.session.seek(at.event);
         model.context.stage.reel.extend(&model.context.stage.session);
+        model.player.jump(at.time);
     }
-    model.player.jump(at.time);
+}
+
+fn mark(MarkedRecord { partition, broker, offset }: &MarkedRecord, model: &Model) -> Option<Hit> {
+    let partition =
+        Subject::parse(&format!("partition {partition}"), &model.session.names()).ok()?.partition()?;
+    Some(Hit::Record(partition, NodeId::parse(broker).ok()?, Offset(*offset)))
 }
 
 /// The caption on the screen, unless it has to wait for the end of the motion.
 pub fn caption(model: &Model) -> Option<Caption> {
-    let state = model.activity.demonstration()?;
-    (!model.reel.is_caption_pending()).then(|| stored_caption(state.frame()))
+    model.activity.demonstration()?;
+    model.playlist()?.steps.first()?.caption.clone().filter(|_| !model.reel.is_caption_pending())
 }
 
 /// The chart of a result, if it takes the place of the scene. *Why?* shows the scene instead.

@@ -14,20 +14,12 @@ impl Model {
             return Some(Next::End);
         }
         let next = self.coming_steps()?.next().map(|step| step.content.clone());
-        let Playlist { is_continued, has_captions_first, .. } = *self.playlist()?;
-        match next {
-            Some(Content::Beat { beat, .. }) => {
-                let timing = Timing { is_caption_last: false, ..Timing::of(&beat) };
-                self.context.stage.reel.start_known(&mut self.context.stage.session, *beat);
-                self.reel.timing = has_captions_first.then_some(timing);
-                self.fold_shot();
-            }
-            Some(Content::Still(at)) => self.show_still(at),
-            None => {
-                self.announce(Report::PlaylistEnded);
-                return Some(if is_continued { Next::Started } else { Next::End });
-            }
-        }
+        let is_continued = self.playlist()?.is_continued;
+        let Some(content) = next else {
+            self.announce(Report::PlaylistEnded);
+            return Some(if is_continued { Next::Started } else { Next::End });
+        };
+        self.start_content(content);
         Some(Next::Started)
     }
 
@@ -70,6 +62,31 @@ impl Context {
             && self.followed.is_none()
             && self.subject() == script.subject
             && script.interventions.starts_with(self.session.interventions())
+    }
+
+    /// Makes this step the whole playlist, and plays it once.
+    pub fn play_step(&mut self, step: Step) {
+        let start = step.beat().map_or(step.end(), |beat| beat.from);
+        let content = step.content.clone();
+        self.reel.playlist = Some(Playlist { start, steps: vec![step], ..Playlist::default() });
+        self.start_content(content);
+        self.player.jump(start.time);
+        if self.reel.shot().is_some() {
+            self.playback.step();
+        }
+    }
+
+    fn start_content(&mut self, content: Content) {
+        match content {
+            Content::Beat { beat, .. } => {
+                let has_captions_first = self.playlist().is_some_and(|playlist| playlist.has_captions_first);
+                let timing = Timing { is_caption_last: false, ..Timing::of(&beat) };
+                self.stage.reel.start_known(&mut self.stage.session, *beat);
+                self.reel.timing = has_captions_first.then_some(timing);
+                self.fold_shot();
+            }
+            Content::Still(at) => self.show_still(at),
+        }
     }
 
     /// The end of what is on the screen.
