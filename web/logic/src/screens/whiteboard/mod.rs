@@ -24,13 +24,14 @@ use super::view_state::ViewState;
 use super::{Command, Context};
 use crate::activities::drawn::{DrawnMsg, DrawnState};
 use crate::address::{Continuation, Page};
+use crate::i18n::t;
 use crate::i18n::words::Words;
 use crate::model::{Effect, Notice};
 use contents::Contents;
 use edit::Edit;
 use kraftscope_messages::Response;
 use kraftscope_scenes::Palette;
-use kraftscope_whiteboard::{Drawing, Kind, Limit, Step, Verdict};
+use kraftscope_whiteboard::{Drawing, Kind, Step, Verdict};
 use pen::{Pen, PenMsg};
 use questions::{Answer, Question};
 use snapshot::Snapshot;
@@ -267,12 +268,17 @@ impl Whiteboard {
     }
 
     fn edit(&mut self, edit: Edit, gesture: Option<Gesture>, cx: &mut Context<'_>) {
+        // An edit rewrites the text from the picture, which lacks what was typed since the text was last valid.
+        if let Some(error) = &self.contents.error {
+            let why = t(cx.model.lang, "board.error.blocks", &[("line", error.line.to_string())]);
+            return refuse(why, cx);
+        }
         let mut drawing = self.contents.drawing.clone();
         edit.apply(&mut drawing);
         match drawing.check_limits() {
             Ok(()) if drawing == self.contents.drawing => {}
             Ok(()) => self.replace(Contents::of(drawing), gesture, cx),
-            Err(limit) => refuse(limit, cx),
+            Err(limit) => refuse(sentences::limit(cx.model.lang, limit), cx),
         }
     }
 
@@ -284,7 +290,7 @@ impl Whiteboard {
         });
         match original.cloned().map_or_else(|| self.contents.to_kind(kind), Ok) {
             Ok(contents) => self.replace(contents, None, cx),
-            Err(limit) => refuse(limit, cx),
+            Err(limit) => refuse(sentences::limit(cx.model.lang, limit), cx),
         }
         self.pen = Pen::suiting(&self.contents.drawing);
     }
@@ -331,11 +337,8 @@ impl Whiteboard {
     }
 }
 
-fn refuse(limit: Limit, cx: &mut Context<'_>) {
-    cx.model.context.notify(Notice::bad(
-        "board.unchanged",
-        vec![("why", sentences::limit(cx.model.context.lang, limit))],
-    ));
+fn refuse(why: String, cx: &mut Context<'_>) {
+    cx.model.notify(Notice::bad("board.unchanged", vec![("why", why)]));
 }
 
 /// The text of the drawing that a link names.

@@ -24,6 +24,15 @@ fn the_leader_moves_with_its_row_and_a_limit_is_reported() {
 }
 
 #[test]
+fn an_edit_of_the_picture_does_not_overwrite_a_text_with_an_error() {
+    let text = "partition\n1 1 2 2 3 3\n1 1 2 2\n1 1 2 leeder";
+    let mut page = typed(text);
+    page.send(BoardMsg::Edit(Edit::Row(0, RowEdit::Remove)));
+    assert_eq!(board(&page).contents.text, text);
+    assert!(page.model.refusal().expect("a notice").contains("Line 4 of the text"));
+}
+
+#[test]
 fn a_link_and_a_reload_keep_even_a_text_with_an_error() {
     let text = "raft\n# 期末\n节点 1: 112\n1\n1";
     let page = typed(text);
