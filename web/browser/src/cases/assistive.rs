@@ -5,6 +5,7 @@ use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a log can be read without its picture", run: reads_a_log },
+    Case { name: "with reduced motion, a paused picture and its words agree", run: agrees_with_its_words },
     Case { name: "a new card takes the focus and is read in order", run: reads_a_card },
     Case { name: "a drill's verdict and its next question are announced", run: reads_a_drill },
     Case { name: "a screen reader's click opens what Enter opens", run: clicks_like_enter },
@@ -27,6 +28,22 @@ fn reads_a_log(page: &mut Page) -> Result<()> {
     page.wait_until(&format!(
         "{WORDS}.includes('offset 0: removed') && {WORDS}.includes('offset 1: key bob, value Cairo')"
     ))
+}
+
+fn agrees_with_its_words(page: &mut Page) -> Result<()> {
+    page.look(View { reduced_motion: true, ..View::default() })?;
+    page.open("#sandbox")?;
+    page.run("kraftscope.pause(); kraftscope.until('ready'); kraftscope.act('crash broker-1')", &[])?;
+    let silence = |text: &str| format!("{text}.match(/no heartbeat for [\\d.]+ s/)?.[0]");
+    let drawn = silence("document.querySelector('[data-testid=stage] svg').textContent");
+    let mut readings = Vec::new();
+    for millis in (5000..5400).step_by(100) {
+        page.run("kraftscope.seekTime(arguments[0])", &[json!(millis)])?;
+        page.wait_until(&format!("{drawn} && !{}.includes({drawn})", json!(readings)))?;
+        page.wait_until(&format!("{drawn} === {}", silence(WORDS)))?;
+        readings.push(page.js_text(&drawn)?);
+    }
+    Ok(())
 }
 
 fn reads_a_card(page: &mut Page) -> Result<()> {

@@ -3,6 +3,7 @@
 use super::phrase::Phrase;
 use crate::parts::canvas::Canvas;
 use crate::parts::{self, second_hand};
+use crate::state::partitions::high_watermark;
 use kraftscope_core::id::{NodeId, NodeList, Offset, Text};
 use kraftscope_core::view::{
     BrokerView, ClusterView, ConsumerView, ControllerView, EnsembleView, GroupMemberView, GroupView, Health,
@@ -152,7 +153,8 @@ pub(super) fn replica(canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaVi
     }
     facts.push(stage.count("log-end", end.1));
     if !hides(canvas, &[Sign::HighWatermark]) {
-        facts.push(stage.count("hw", hw.1));
+        let differs = copy.log.hw.is_some_and(|own| own != high_watermark(row));
+        facts.push(stage.count(if differs { "own-hw" } else { "hw" }, hw.1));
     }
     let title = stage.fill("say.replica", &[("name", name), ("node", stage.words.node(copy.broker))]);
     let fault = parts::fault_label(canvas, copy.health).map(|(text, _)| text);

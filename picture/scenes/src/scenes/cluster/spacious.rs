@@ -129,7 +129,7 @@ fn details(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> 
         facts.push(if state.is_raft() {
             Fact::new(stage.count("commit-index", offset), Paint::Ink)
         } else {
-            Fact::new(stage.count("hw", offset), Paint::Ink).or_brief(stage.count("own-hw.brief", offset))
+            Fact::new(stage.count("hw", offset), Paint::Ink).or_brief(stage.count("hw.brief", offset))
         });
     }
     if copy.in_isr

@@ -97,7 +97,10 @@ impl Projector {
             progress: if tick.reduced_motion && !shot.beat.is_lapse() { 1.0 } else { shot.progress },
             ..shot
         });
-        let inputs = Inputs { now: tick.now.clone(), time: tick.time, shot, is_paused: !tick.playing };
+        // With reduced motion, timers move only from event to event while the run plays.
+        let is_stepwise = tick.reduced_motion && tick.playing && shot.is_none();
+        let time = if is_stepwise { tick.now.view.now } else { tick.time };
+        let inputs = Inputs { now: tick.now.clone(), time, shot, is_paused: !tick.playing };
         // A frame that renews a layout does not simulate, so its inputs may be those of the last one.
         let is_renewing = tick.layout == Layout::Renewed && self.backdrop.is_kept();
         let is_shown = self
@@ -167,10 +170,7 @@ impl Projector {
             self.backdrop.clear();
         }
         let Some(Shot { beat, ends, origin, progress }) = &inputs.shot else {
-            return stage.still(
-                &props.visible(&inputs.now),
-                if reduced_motion { inputs.now.view.now } else { inputs.time },
-            );
+            return stage.still(&props.visible(&inputs.now), inputs.time);
         };
         let progress = *progress;
         let Some(ends) = ends else {
