@@ -84,6 +84,18 @@ fn the_incident_with_more_commands_continues_and_the_other_is_set_aside() {
 }
 
 #[test]
+fn a_run_opens_in_the_scene_in_which_it_was_saved() {
+    let mut page = other_browser("sandbox");
+    page.send(ActMsg::Line("crash controller".into()));
+    page.send(PageMsg::Scene("quorum".into()));
+    let file = saved(&mut page);
+    let mut other = other_browser("sandbox");
+    load_all(&mut other, &file);
+    assert_eq!((other.model.text(), other.model.view_name()), (page.model.text(), Some("quorum".into())));
+    assert!(other.model.earlier_runs().is_empty());
+}
+
+#[test]
 fn an_older_backup_leaves_a_lesson_at_its_later_step() {
     let mut page = TestPage::open("lesson=04-isr&card=2");
     let text = saved(&mut page);

@@ -78,9 +78,10 @@ pub(super) fn collect(model: &Model) -> Work {
                 .map(|frame| (ATTEMPT.to_owned(), frame)),
         );
     }
-    // A run's text lacks its branches.
+    // A run's text lacks its branches and its scene.
     let own = model.save_own_stage();
-    if own.has_branches() {
+    let has_scene = own.scene.as_deref().is_some_and(|scene| scene != "cluster");
+    if own.has_branches() || (own.is_work() && has_scene) {
         let mut kept = model.shelf.kept.clone();
         kept.apply(&Change::KeepRun(own));
         work.insert(shelf::KEY.to_owned(), storage::Work::write(&kept));
