@@ -53,7 +53,7 @@ pub fn exists() -> bool {
 
 /// The text of the run that this tab showed when it last saved, or else of the nearest frame beneath it that has one.
 pub fn last_text() -> Option<String> {
-    let page: SavedPage = serde_json::from_str(&Area::Tab.get(KEY)?).ok()?;
+    let page = read(Area::Tab)?;
     let stages = page.place.frames.into_iter().rev().map(|frame| frame.stage).chain([page.own]);
     stages.map(|stage| stage.run).find(|run| !run.is_empty())
 }
@@ -129,6 +129,10 @@ fn load(area: Area, migrate: Migrate) -> Option<SavedPage> {
     if area.get(OLD_KEYS[0]).is_some() {
         return Some(migrate(OLD_KEYS.map(|name| area.get(name))));
     }
+    read(area)
+}
+
+fn read(area: Area) -> Option<SavedPage> {
     serde_json::from_str(&area.get(KEY)?).ok().filter(|page: &SavedPage| page.format <= FORMAT)
 }
 
