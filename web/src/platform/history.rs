@@ -42,6 +42,11 @@ pub(crate) fn on_change(changed: impl Fn() + 'static) {
     dom::listen("hashchange", changed);
 }
 
+/// Calls `changed` whenever the current entry changes, also if its URL stays the same. It precedes [`on_change`].
+pub(crate) fn on_entry_change(changed: impl Fn() + 'static) {
+    dom::listen("popstate", changed);
+}
+
 /// `None` for an embedded page, which leaves the history to its host.
 fn history() -> Option<web_sys::History> {
     if dom::is_embedded() {

@@ -333,6 +333,12 @@ impl Store {
         let store = Rc::clone(self);
         history::on_change(move || store.dispatch(store.router.follow().into()));
         let store = Rc::clone(self);
+        history::on_entry_change(move || {
+            if store.router.has_same_url() {
+                store.dispatch(store.router.follow().into());
+            }
+        });
+        let store = Rc::clone(self);
         files::on_leave(move || store.save_on_leave());
         let store = Rc::clone(self);
         files::on_visibility_change(move || store.save_on_hide());

@@ -7,6 +7,7 @@
 use crate::activities::open::{Open, OpenMsg};
 use crate::activities::restore::RestoreMsg;
 use crate::address::{Address, MAX_FRAGMENT_LEN, Page, Place};
+use crate::model::shelf::EntryKind;
 use crate::model::{LinkMsg, Model, Msg};
 use crate::platform::history;
 use crate::storage;
@@ -15,17 +16,13 @@ use std::cell::{Cell, RefCell};
 /// The storage key for the last fragments that this tab wrote. Its stored state is at least as recent as they are. A
 /// reload may land on the second-to-last fragment if it was requested while the page was writing a new one.
 const KNOWN_FRAGMENTS: &str = "left";
-/// The start of the tag of a history entry that holds one of the user's own runs. The run's number follows.
-const OWN: &str = "own";
-/// The tag of any other history entry.
-const PLACE: &str = "place";
 
 /// Tracks the target that was last written to the URL.
 #[derive(Debug, Default)]
 pub(crate) struct Router {
     current_place: RefCell<Option<Place>>,
-    /// The number of the user's own run.
-    run_id: Cell<u32>,
+    /// The kind of the current history entry.
+    kind: Cell<EntryKind>,
     /// The next target to open was reached through a link or the back button, so it already has a history entry.
     has_history_entry: Cell<bool>,
     /// The fragment that the page last wrote or handled.
@@ -43,15 +40,15 @@ pub(crate) fn is_known(fragment: &str) -> bool {
 
 /// Records that the page shows the run in its URL.
 pub(crate) fn arrive(fragment: &str, model: &Model) {
-    history::replace(fragment, &model.own_entry_name());
+    history::replace(fragment, &EntryKind::OwnRun(model.own_stage().run_id).mark());
 }
 
 /// The message that shows the current history entry.
 pub(crate) fn entry_message() -> Msg {
     let fragment = history::fragment();
     let Some(mark) = history::mark() else { return message(&fragment).unwrap_or_else(|| Place::Home.open()) };
-    let run_id = mark.strip_prefix(OWN).map(|id| id.trim().parse().unwrap_or_default());
-    RestoreMsg::Entry(run_id, Address::read(&fragment).and_then(Result::ok).map(Box::new)).into()
+    let link = Address::read(&fragment).and_then(Result::ok);
+    RestoreMsg::Entry(EntryKind::of_mark(&mark), link.map(Box::new)).into()
 }
 
 /// The message that a URL fragment requests.
@@ -65,8 +62,8 @@ pub(crate) fn message(fragment: &str) -> Option<Msg> {
 impl Router {
     /// A router for a page that has just handled the fragment in its URL.
     pub(crate) fn at_start(model: &Model) -> Router {
-        let run_id = Cell::new(model.own_stage().run_id);
-        Router { last_fragment: RefCell::new(history::fragment()), run_id, ..Router::default() }
+        let kind = Cell::new(EntryKind::OwnRun(model.own_stage().run_id));
+        Router { last_fragment: RefCell::new(history::fragment()), kind, ..Router::default() }
     }
 
     /// Records that the page starts at a link's target instead of the user's own run.
@@ -87,12 +84,20 @@ impl Router {
         entry_message()
     }
 
+    /// Whether Back or Forward has led to another entry with the same URL, such as from a class to its plan. The browser
+    /// then reports no change of the URL.
+    pub(crate) fn has_same_url(&self) -> bool {
+        is_written_by_page() && *self.last_fragment.borrow() == history::fragment()
+    }
+
     /// Writes the page's current target to the URL if it has changed.
     pub(crate) fn turn(&self, model: &Model) {
         let place = model.place();
         let has_history_entry = self.has_history_entry.replace(false);
-        let is_same_run = self.run_id.replace(model.own_stage().run_id) == model.own_stage().run_id;
-        if !has_history_entry && *self.current_place.borrow() == place && (place.is_some() || is_same_run) {
+        let kind = model.entry_kind();
+        // The plan's editor keeps the entry of a class that has ended, so starting it again adds no other.
+        let is_same_kind = kind == self.kind.get() || kind == EntryKind::Place;
+        if !has_history_entry && *self.current_place.borrow() == place && is_same_kind {
             return;
         }
         let is_search = |place: Option<&Place>| matches!(place, Some(Place::Page(Page::Search(_))));
@@ -103,6 +108,7 @@ impl Router {
             return;
         }
         self.catch_up();
+        self.kind.set(kind);
         let (fragment, mark) = self.entry(place.as_ref(), || model.text(), model.view_name());
         let previous = self.current_place.replace(place);
         // The whiteboard has its own undo, so its edits share one history entry.
@@ -156,8 +162,7 @@ impl Router {
     ) -> (String, String) {
         let own = || Address { scene, ..Place::Run(run()).into() }.to_string();
         let fragment = place.map_or_else(own, ToString::to_string);
-        let mark = if place.is_some() { PLACE.to_owned() } else { format!("{OWN} {}", self.run_id.get()) };
-        (if fragment.len() <= MAX_FRAGMENT_LEN { fragment } else { String::new() }, mark)
+        (if fragment.len() <= MAX_FRAGMENT_LEN { fragment } else { String::new() }, self.kind.get().mark())
     }
 
     /// Handles the page unloading. It is too late to change the URL, so the URL is recorded as leading to the stored

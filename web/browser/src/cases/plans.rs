@@ -11,6 +11,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a typed answer to a drill is judged, and played with every broker in view", run: types },
     Case { name: "a lecturer's own plan is written, rehearsed, kept, presented and printed", run: builds },
     Case { name: "a lesson in a plan shows headlines, and T its text", run: shows_headlines },
+    Case { name: "Back leads from a class to its plan, and Forward into the class", run: goes_back },
     Case { name: "the first class opens with one click", run: opens_first_class },
     Case { name: "a lecturer's own question is put to the vote, and then answered", run: holds_a_vote },
     Case { name: "a wrong plan or topic name is reported", run: rejects },
@@ -50,6 +51,16 @@ pub(super) fn shows(page: &Page, what: &str) -> Result<()> {
 
 fn notes_have(page: &Page, text: &str) -> Result<()> {
     page.wait_until(&format!("{NOTES}?.innerText.includes('{text}')"))
+}
+
+fn goes_back(page: &mut Page) -> Result<()> {
+    open_plan(page, "replication")?;
+    page.click("plan-present")?;
+    appears(page, "plan-slide")?;
+    page.run("history.back()", &[])?;
+    appears(page, "plan-present")?;
+    page.run("history.forward()", &[])?;
+    appears(page, "plan-slide")
 }
 
 fn teaches(page: &mut Page) -> Result<()> {

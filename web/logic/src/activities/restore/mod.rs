@@ -20,6 +20,7 @@ use crate::model::navigation::HOME;
 use crate::model::opening::OpenError;
 use crate::model::presentation::PlanState;
 use crate::model::saved::{SavedActivity, SavedClass, SavedFrame, SavedPlace, place_of};
+use crate::model::shelf::EntryKind;
 use crate::model::{ActivityMsg, Effect, Model, Msg};
 use serde::de::DeserializeOwned;
 use std::rc::Rc;
@@ -40,8 +41,8 @@ const GUIDED: [&str; 7] = [
 pub enum RestoreMsg {
     /// Show these frames, and what covers them.
     Place(Rc<SavedPlace>),
-    /// Return to an entry of the browser's history. It has the number of an own run, or else only its link.
-    Entry(Option<u32>, Option<Box<Address>>),
+    /// Return to the entry of the browser's history that has this kind and link.
+    Entry(EntryKind, Option<Box<Address>>),
 }
 
 impl RestoreMsg {
@@ -55,7 +56,7 @@ impl ActivityMsg for RestoreMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
         match self {
             RestoreMsg::Place(place) => restore_place(model, &place),
-            RestoreMsg::Entry(run_id, link) => revisit(model, run_id, link),
+            RestoreMsg::Entry(kind, link) => revisit(model, kind, link),
         }
     }
 
@@ -72,13 +73,14 @@ impl ActivityMsg for RestoreMsg {
 }
 
 /// Shows what a history entry showed when it was left. If the tab no longer knows that, its link decides.
-fn revisit(model: &mut Model, run_id: Option<u32>, link: Option<Box<Address>>) -> Vec<Effect> {
-    let is_own = run_id.is_some_and(|id| model.show_run_with_id(id));
-    let name = match &link {
-        _ if is_own => model.own_entry_name(),
-        Some(link) => link.place.to_string(),
-        None => String::new(),
+fn revisit(model: &mut Model, kind: EntryKind, link: Option<Box<Address>>) -> Vec<Effect> {
+    let is_own = matches!(kind, EntryKind::OwnRun(id) if model.show_run_with_id(id));
+    let kind = match kind {
+        EntryKind::OwnRun(_) if is_own => EntryKind::OwnRun(model.own_stage().run_id),
+        EntryKind::OwnRun(_) => EntryKind::Place,
+        EntryKind::Place | EntryKind::Class => kind,
     };
+    let name = kind.name(link.as_ref().map(|link| &link.place));
     let mut place = match (model.shelf.place(&name), link) {
         (Some(place), _) => place,
         (None, Some(link)) if !is_own => return model.update(OpenMsg::Link(link).into()),

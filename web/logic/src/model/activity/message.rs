@@ -53,6 +53,11 @@ pub enum Intent<'a> {
 }
 
 impl Msg {
+    /// Whether the browser's Back or Forward button has sent it.
+    pub fn is_from_history(&self) -> bool {
+        matches!(self, Msg::Activity(msg) if matches!(**msg, Envelope::Restore(RestoreMsg::Entry(..))))
+    }
+
     /// What it means to the open activity, if it is an activity's message.
     pub fn intent(&self) -> Option<Intent<'_>> {
         if let Msg::Activity(msg) = self { Some(msg.intent()) } else { None }

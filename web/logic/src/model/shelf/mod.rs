@@ -9,6 +9,7 @@ mod places;
 mod runs;
 
 pub use kept::{Change, KeptAttempt, KeptWork};
+pub use places::EntryKind;
 
 use super::activity::Attempt;
 use super::saved::{SavedFrame, SavedStage};

@@ -10,6 +10,47 @@ use crate::model::saved::SavedPlace;
 /// How much the remembered places may take together.
 const MAX_BYTES: usize = 100_000;
 
+/// The kind of a history entry. Its link alone does not say what it shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum EntryKind {
+    /// A page, a card or another place with its own link.
+    #[default]
+    Place,
+    /// A class, which has the link of its plan.
+    Class,
+    /// The user's own run with this number.
+    OwnRun(u32),
+}
+
+impl EntryKind {
+    /// The text that the browser stores with the entry.
+    pub fn mark(self) -> String {
+        match self {
+            EntryKind::Place => "place".to_owned(),
+            EntryKind::Class => "class".to_owned(),
+            EntryKind::OwnRun(id) => format!("own {id}"),
+        }
+    }
+
+    pub fn of_mark(mark: &str) -> EntryKind {
+        match mark.strip_prefix("own") {
+            Some(id) => EntryKind::OwnRun(id.trim().parse().unwrap_or_default()),
+            None if mark == "class" => EntryKind::Class,
+            None => EntryKind::Place,
+        }
+    }
+
+    /// The name under which the shelf remembers an entry of this kind.
+    pub fn name(self, place: Option<&Place>) -> String {
+        let link = place.map(Place::to_string).unwrap_or_default();
+        match self {
+            EntryKind::Place => link,
+            EntryKind::Class => format!("class {link}"),
+            EntryKind::OwnRun(_) => self.mark(),
+        }
+    }
+}
+
 impl Shelf {
     /// What the entry with this name showed.
     pub fn place(&self, name: &str) -> Option<SavedPlace> {
@@ -38,24 +79,25 @@ impl Shelf {
 }
 
 impl Model {
-    /// The name of the current history entry: the link to its place, or else the number of the user's own run.
-    pub fn entry_name(&self) -> String {
-        self.place().as_ref().map_or_else(|| self.own_entry_name(), Place::to_string)
-    }
-
-    /// The name of an entry that shows the user's own run.
-    pub fn own_entry_name(&self) -> String {
-        format!("own {}", self.own_stage().run_id)
+    /// The kind of history entry that shows what is on the screen.
+    pub fn entry_kind(&self) -> EntryKind {
+        if self.page.is_none() && self.presentation.plan.is_some() {
+            EntryKind::Class
+        } else if self.place().is_some() {
+            EntryKind::Place
+        } else {
+            EntryKind::OwnRun(self.own_stage().run_id)
+        }
     }
 
     /// Remembers what the current history entry shows, because the user may be about to leave it.
     pub fn remember_place(&mut self) {
+        let name = self.entry_kind().name(self.place().as_ref());
         if self.page.is_some() && !self.presentation.is_on {
-            let name = self.entry_name();
             self.shelf.tab.places.retain(|(known, _)| *known != name);
         } else if !self.is_live() && !self.assets.is_waiting() {
             let place = SavedPlace { dialog: None, ..self.save_place() };
-            self.context.shelf.remember(self.entry_name(), &place);
+            self.context.shelf.remember(name, &place);
         }
     }
 }

@@ -44,8 +44,8 @@ use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::input::keys::Press;
 use crate::links;
-use crate::model::activity::Intent;
-use crate::model::{ActivityMsg, Model, Msg, PageMsg, PresentMsg, TimeMsg};
+use crate::model::coursework::glossary_file;
+use crate::model::{Model, Msg, PageMsg, PresentMsg, TimeMsg};
 use bookmark::Bookmark;
 use class::{Class, Part};
 use kraftscope_core::normalise::fold;
@@ -172,7 +172,7 @@ pub struct Plans {
     has_left_rehearsal: bool,
     /// The name of the plan that was deleted last.
     deleted: Option<String>,
-    /// The last message did not ask for a place itself, so the browser's history has chosen any new one.
+    /// The last message came from the browser's history.
     is_returning: bool,
     /// The cue and the place within it that were stored last.
     stored_place: Option<(usize, CuePlace)>,
@@ -229,8 +229,7 @@ impl Plans {
 
     /// Sees every message before it is handled.
     pub(super) fn note_message(&mut self, msg: &AppMsg) {
-        self.is_returning =
-            matches!(msg, AppMsg::Model(Msg::Activity(msg)) if matches!(msg.intent(), Intent::Stay));
+        self.is_returning = matches!(msg, AppMsg::Model(msg) if msg.is_from_history());
         self.has_left_rehearsal &=
             !matches!(msg, AppMsg::Plan(_) | AppMsg::Model(Msg::Page(_) | Msg::Present(_)));
     }
@@ -288,16 +287,16 @@ impl Plans {
 
     fn request_plan(&mut self, address: String, cx: &mut Context<'_>) {
         if address != self.memory.draft.text() {
-            // Back and Forward lead through the edits of one plan, whose sections stay as they are.
+            // Back and Forward lead through the edits of one plan, whose sections and typed topic stay as they are.
             let base = |address: &str| {
                 Some(memory::base_of(address))
                     .filter(|base| !base.is_empty())
                     .unwrap_or_else(|| address.to_owned())
             };
             let is_same_plan = base(&address) == base(self.memory.draft.text());
-            let Fields { sections, .. } = std::mem::take(&mut self.memory.fields);
+            let Fields { sections, topic, topic_error, .. } = std::mem::take(&mut self.memory.fields);
             if is_same_plan {
-                self.memory.fields.sections = sections;
+                self.memory.fields = Fields { sections, topic, topic_error, ..Fields::default() };
             } else {
                 self.memory.picker.clear();
             }
@@ -311,6 +310,8 @@ impl Plans {
         cx.cancel(Client::PlanStep);
         cx.ask(Client::Plan, Request::Plan { address, texts: cx.texts(), rehearse: false });
         cx.load_catalog();
+        // A class fetches nothing, and its cards explain their terms.
+        cx.text(&glossary_file(cx.model.lang));
     }
 
     #[cfg(any(test, feature = "testing"))]
