@@ -147,8 +147,11 @@ impl Activity for LessonState {
     }
 
     fn attempt(&self, model: &Model) -> Option<Attempt> {
-        if self.now().goal.is_none() || self.passage.is_some() {
+        if self.passage.is_some() {
             return None;
+        }
+        if self.now().goal.is_none() {
+            return saved::written_attempt(self, model);
         }
         let lesson = self.own.as_deref().map_or_else(|| self.chapter.name.to_owned(), Attempt::name_of_text);
         let start = if self.now().script.is_empty() { self.start.event } else { self.ends };

@@ -185,6 +185,7 @@ fn read_lesson(model: &mut Model, text: &str) -> Result<(), OpenError> {
     let text = &model.with_histories(text, LessonMsg::Read(text.to_owned()))?;
     let mut state = LessonState::open(Chapter::OWN, text, model.terms()).map_err(OpenError::InvalidLesson)?;
     Lesson::rehearse(text, MAX_LESSON_EVENTS).map_err(|error| OpenError::InvalidLesson(error.to_string()))?;
+    saved::recall_written(&mut state, model);
     // Keep the author on the card that is being edited.
     if let Some(open) = model.activity.lesson().filter(|open| open.lesson.title == state.lesson.title) {
         state.index = open.index.min(state.cards.len() - 1);

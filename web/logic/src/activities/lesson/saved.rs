@@ -6,10 +6,11 @@
 use super::pacing::{SavedTexts, ShownTexts};
 use super::{LessonMsg, LessonState, PartProgress, Progress, begin_lesson, load_lesson, passage, recall};
 use crate::address::Place;
-use crate::model::activity::OpenActivity;
+use crate::model::activity::{Attempt, OpenActivity};
 use crate::model::coursework::glossary_file;
 use crate::model::opening::OpenError;
 use crate::model::saved::{SavedStage, place_of};
+use crate::model::shelf::Change;
 use crate::model::{ActivityMsg, Model, Msg};
 use kraftscope_core::history::History;
 use kraftscope_messages::demonstration::Moment;
@@ -99,14 +100,7 @@ impl SavedLesson {
                 let terms = if self.has_terms { model.terms() } else { Vec::new() };
                 LessonState::open(Chapter::OWN, text, terms).map_err(OpenError::Invalid)
             }
-            (None, Some(chapter)) => {
-                let mut state = load_lesson(model, chapter, again)?;
-                // A class does not wait for the glossary either.
-                if !self.has_terms && model.presentation.plan.is_some() {
-                    state.terms = Rc::default();
-                }
-                Ok(state)
-            }
+            (None, Some(chapter)) => load_lesson(model, chapter, again),
             (None, None) => Err(OpenError::Unknown(self.chapter.clone())),
         }
     }
@@ -136,6 +130,35 @@ fn with_results(progress: &Progress, newer: &Progress) -> Progress {
         answer: newer.answer.or(progress.answer),
         solved: progress.solved || newer.solved,
         ..progress.clone()
+    }
+}
+
+/// The answers to a lesson that a user has written, which has no record of its own. They are kept by its title, so that
+/// an author's many versions take the room of one.
+pub(super) fn written_attempt(state: &LessonState, model: &Model) -> Option<Attempt> {
+    // Homework stores its own answers.
+    if state.own.is_none() || model.homework_item().is_some() {
+        return None;
+    }
+    let results = state.cards.iter().filter(|card| card.answer.is_some() || card.solved).count();
+    Attempt::at(&format!("written {}", Attempt::name_of_text(&state.lesson.title)), results as u32, model)
+}
+
+/// Gives a written lesson the answers that were kept for the same text. The answers to another version do not apply.
+pub(super) fn recall_written(state: &mut LessonState, model: &mut Model) {
+    let Some(Attempt { key, .. }) = written_attempt(state, model) else { return };
+    let Some(frame) = model.shelf.attempt(&key) else { return };
+    match frame.activity.state::<SavedLesson>().filter(|saved| saved.own.as_deref() == state.own.as_deref()) {
+        Some(saved) => saved.apply(state, model),
+        None => model.shelf.change(Change::ForgetAttempt(key)),
+    }
+}
+
+/// Discards the kept answers to the open written lesson.
+pub(crate) fn forget_written(model: &mut Model) {
+    let attempt = model.activity.lesson().and_then(|state| written_attempt(state, model));
+    if let Some(Attempt { key, .. }) = attempt.filter(|attempt| model.shelf.attempt(&attempt.key).is_some()) {
+        model.shelf.change(Change::ForgetAttempt(key));
     }
 }
 

@@ -216,6 +216,8 @@ impl Editor {
 
     fn play(&mut self, text: &str, cx: &mut Context<'_>) {
         cx.model.dismiss_notice();
+        // The author may want to try the other answers.
+        lesson::saved::forget_written(cx.model);
         cx.send(OpenMsg::Text(text.to_owned()));
         self.show_error(text, cx);
     }
