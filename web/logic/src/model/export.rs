@@ -128,7 +128,7 @@ impl Model {
     /// A short description of the page's content, used as a picture's title.
     pub fn title(&self) -> String {
         let lesson = self.profile().card.map(|(lesson, _)| lesson.title.clone());
-        lesson.unwrap_or_else(|| format!("kraftscope, {}", self.session.now()))
+        lesson.unwrap_or_else(|| format!("kraftscope, {}", self.position().time))
     }
 
     /// The displayed scene at the last frame of the current beat, or as it is at a stop. Does not move the cursor.

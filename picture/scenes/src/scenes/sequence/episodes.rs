@@ -83,6 +83,17 @@ impl Episode {
         self.start.event <= at.event.next() && at.event <= self.limit.event && at.time <= self.limit.time
     }
 
+    /// Where it ends. If the cluster never settles, that depends on how far the run had been simulated.
+    pub const fn limit(&self) -> Position {
+        self.limit
+    }
+
+    /// The same episode with another end.
+    #[must_use]
+    pub const fn with_limit(self, limit: Position) -> Episode {
+        Episode { limit, ..self }
+    }
+
     pub(super) const fn is_write(&self) -> bool {
         matches!(self.cause, Cause::Send | Cause::Writes(_))
     }

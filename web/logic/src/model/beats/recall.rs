@@ -90,6 +90,7 @@ impl Model {
         if !self.lacks_latest_beat() {
             return false;
         }
+        self.find_key_records();
         let mut recall = match std::mem::take(&mut self.reel.latest) {
             Latest::Searching(recall) => recall,
             Latest::Unknown | Latest::Found(_) => self.new_recall(self.stretch()),

@@ -9,7 +9,7 @@ use crate::model::message::{MessageCard, SavedMessage};
 use crate::model::panels::Panels;
 use crate::model::sequence::{KEYWORD, SavedEpisodes, split_view_name};
 use crate::model::stage::Stage;
-use crate::model::why::Fold;
+use crate::model::why::{Fold, SavedVisit};
 use crate::model::{Context, Model};
 use crate::run::reel::SavedBeat;
 use crate::run::select::Selection;
@@ -59,6 +59,7 @@ pub(in crate::model) struct SavedView {
     asked: Option<(u64, u64)>,
     why: Option<String>,
     why_fold: Option<Fold>,
+    why_visit: Option<SavedVisit>,
     viewpoint: Option<NodeId>,
     message: Option<SavedMessage>,
     followed: Option<SavedTrack>,
@@ -199,6 +200,7 @@ impl Model {
             asked: asked.map(|(event, note)| (event.0, note)),
             why: self.explanation().why,
             why_fold: why.as_ref().and_then(|card| card.unfolded),
+            why_visit: self.save_visit(),
             viewpoint: *viewpoint,
             message: self.message_card().map(MessageCard::save),
             followed,
@@ -296,6 +298,9 @@ impl Model {
         self.why = None;
         // A later release may no longer know the question.
         let _ = self.open_explanation(&Explanation { why: view.why, see_as: None });
+        if let Some(visit) = view.why_visit {
+            self.restore_visit(visit);
+        }
         if let Some(fold) = view.why_fold {
             let fetches = self.unfold(fold);
             self.outbox.extend(fetches);
@@ -314,7 +319,7 @@ impl Model {
     fn show_moment(&mut self, view: &SavedView) {
         let shown = self.reel.save(&self.session, (self.beat_finder(), self.stretch()));
         let is_shown = shown.zip(view.beat.as_ref()).is_some_and(|(shown, beat)| shown.is_like(beat));
-        if is_shown && self.position() == view.cursor.position() {
+        if is_shown && self.position() == view.cursor.position() && self.session.now() == view.run_time {
             return;
         }
         self.session.seek_moment(view.cursor);

@@ -6,6 +6,7 @@ use crate::run::same::Same;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::StepId;
 use kraftscope_core::world::words::Names;
+use kraftscope_messages::demonstration::Moment;
 use kraftscope_scenes::sequence::{self, Episode, Horizon, Sequence};
 use kraftscope_scenes::{Stage, Viewer};
 use kraftscope_words::Sign;
@@ -64,6 +65,8 @@ pub(in crate::model) struct SavedEpisodes {
     subject: String,
     event: u64,
     rows: usize,
+    /// The end of the current episode.
+    limit: Option<Moment>,
 }
 
 impl Cache {
@@ -107,10 +110,16 @@ impl Model {
             Some(cached) if self.sequence_view.is_open => cached.subject,
             _ => sequence::subject_at_cursor(self.session.history(), self.subject()),
         };
-        self.build_episodes(subject, event, cached)
+        self.build_episodes(subject, event, None, cached)
     }
 
-    fn build_episodes(&self, subject: Subject, event: StepId, cached: Option<Episodes>) -> Episodes {
+    fn build_episodes(
+        &self,
+        subject: Subject,
+        event: StepId,
+        limit: Option<Position>,
+        cached: Option<Episodes>,
+    ) -> Episodes {
         let history = self.session.history();
         let horizon = self.horizon();
         let past = self.session.past();
@@ -118,6 +127,7 @@ impl Model {
         let is_recap = self.profile().card.is_some_and(|(lesson, card)| lesson.has_recap(card));
         let build = if is_recap { Sequence::recap } else { Sequence::new };
         let current = found.pop().map(|episode| {
+            let episode = limit.map_or(episode, |limit| episode.with_limit(limit));
             let built = cached.and_then(|it| it.current).filter(|it| it.episode == episode);
             built.unwrap_or_else(|| Rc::new(self.with_stage(subject, |it| build(history, it, &episode))))
         });
@@ -133,17 +143,20 @@ impl Model {
     pub(in crate::model) fn save_episodes(&self) -> Option<SavedEpisodes> {
         let episodes =
             self.cached_episodes().filter(|it| self.sequence_view.is_open && self.is_same_run(it))?;
+        let limit = episodes.current.as_ref().map(|sequence| sequence.episode.limit().into());
         let rows = episodes.current.map_or(0, |sequence| sequence.rows.len());
         Some(SavedEpisodes {
             subject: episodes.subject.show(&self.session.names()),
             event: episodes.event.0,
             rows,
+            limit,
         })
     }
 
     pub(in crate::model) fn restore_episodes(&mut self, saved: &SavedEpisodes) {
         let Ok(subject) = Subject::parse(&saved.subject, &self.session.names()) else { return };
-        let episodes = self.build_episodes(subject, StepId(saved.event).min(self.session.end()), None);
+        let event = StepId(saved.event).min(self.session.end());
+        let episodes = self.build_episodes(subject, event, saved.limit.map(Moment::position), None);
         let rows = episodes.current.map_or(saved.rows, |sequence| sequence.rows.len());
         for _ in 0..saved.rows.saturating_sub(rows).div_ceil(UNFOLDED_ROWS).min(MAX_RESTORED_UNFOLDINGS) {
             self.unfold_episode();

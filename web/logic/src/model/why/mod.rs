@@ -18,6 +18,7 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::decision::{Decision, Operand};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::view::ClusterView;
+use kraftscope_messages::demonstration;
 use kraftscope_scenes::{Query, belief};
 use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
@@ -103,6 +104,16 @@ pub struct Visit {
     had_beat: bool,
 }
 
+/// A stored [`Visit`].
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) struct SavedVisit {
+    /// The index of the input among the operands of all checks.
+    input: Option<usize>,
+    origin: demonstration::Moment,
+    had_beat: bool,
+}
+
 /// Everything that an answer depends on, apart from its question.
 #[derive(Clone, Debug, PartialEq)]
 struct Moment {
@@ -117,6 +128,10 @@ impl Contents {
     /// The decision that is shown.
     pub fn decision(&self) -> Option<&Decision> {
         self.answer.decisions.get(self.chosen?)
+    }
+
+    fn operands(&self) -> impl Iterator<Item = &Operand> {
+        self.decision().into_iter().flat_map(|decision| &decision.checks).flat_map(|check| &check.operands)
     }
 }
 
@@ -273,11 +288,32 @@ impl Model {
 
     fn end_visit(&mut self, contents: &mut Contents) {
         let Some(Visit { origin, had_beat, .. }) = contents.visit.take() else { return };
+        self.return_to(origin, had_beat);
+    }
+
+    fn return_to(&mut self, origin: Position, had_beat: bool) {
         self.update_time(super::TimeMsg::Seek(origin.event));
         self.player.jump(origin.time);
         if had_beat {
             self.recall_beat(true);
         }
+    }
+
+    pub(super) fn save_visit(&self) -> Option<SavedVisit> {
+        let contents = self.why_contents()?;
+        let Visit { input, origin, had_beat } = contents.visit?;
+        let input = contents.operands().position(|operand| Some(*operand) == input);
+        Some(SavedVisit { input, origin: origin.into(), had_beat })
+    }
+
+    /// Answers the open card's question where it was asked, and repeats the visit from there.
+    pub(super) fn restore_visit(&mut self, SavedVisit { input, origin, had_beat }: SavedVisit) {
+        self.change_why(|model, contents| {
+            model.return_to(origin.position(), had_beat);
+            *contents = model.answer_why(contents.query);
+            let input = input.and_then(|index| contents.operands().nth(index).copied());
+            model.visit(contents, input);
+        });
     }
 
     /// The open card and the point of view, for a link.

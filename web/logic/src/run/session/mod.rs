@@ -447,8 +447,8 @@ impl Session {
         self.keep_branches();
         if undone {
             self.forget_actions_after(self.event());
+            self.marks.truncate(self.event(), self.history.note_count());
         }
-        self.marks.truncate(self.event(), self.history.note_count());
         self.past += 1;
         self.same_until = self.event();
         self.refresh();

@@ -1,16 +1,21 @@
 //! The ways in which the page used to forget, one by one.
 
+use super::properties::compare;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::compare::CompareMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::what_if::{WhatIfMsg, what_if_offers};
-use crate::address::Place;
-use crate::model::{ActMsg, Model, Msg, PageMsg, PresentMsg, RunMsg, TimeMsg};
+use crate::address::{Page, Place};
+use crate::model::why::WhyMsg;
+use crate::model::{ActMsg, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, TimeMsg};
 use crate::run::select::{Ask, Selection};
-use crate::screens::plan::{Entry, PlanEditorMsg};
-use crate::storage::{self, testing};
+use crate::screens::backup::{self, BackupMsg};
+use crate::screens::plan::{Entry, PlanEditorMsg, own_plans};
+use crate::storage::testing;
 use crate::view::screens::test_page::TestPage;
+use kraftscope_core::decision::Origin;
 use kraftscope_core::world::action::Action;
+use kraftscope_scenes::Query;
 
 const TASK: &str = "lesson=03-leader-dies&card=8";
 
@@ -39,7 +44,7 @@ fn screen(page: &mut TestPage) -> String {
 fn check_reload(page: &mut TestPage) {
     let before = screen(page);
     page.reload();
-    assert_eq!(super::properties::compare(&before, &screen(page)), Ok(()));
+    assert_eq!(compare(&before, &screen(page)), Ok(()));
 }
 
 fn finished_lesson() -> TestPage {
@@ -168,7 +173,7 @@ fn a_solved_task_is_still_done_after_back_and_next() {
     page.send(LessonMsg::Previous);
     page.send(LessonMsg::Next);
     assert!(page.model.activity.lesson().is_some_and(|lesson| lesson.progress().reached));
-    assert_eq!(super::properties::compare(&done, &screen(&mut page)), Ok(()));
+    assert_eq!(compare(&done, &screen(&mut page)), Ok(()));
     page.send(LessonMsg::Again);
     page.send(LessonMsg::Previous);
     page.send(LessonMsg::Next);
@@ -229,7 +234,7 @@ fn a_reload_inside_a_what_if_inside_a_class_keeps_all_three() {
     check_reload(&mut page);
     assert!(page.model.activity.what_if().is_some());
     page.send(PageMsg::Return);
-    assert_eq!(super::properties::compare(&card, &screen(&mut page)), Ok(()));
+    assert_eq!(compare(&card, &screen(&mut page)), Ok(()));
 }
 
 #[test]
@@ -251,47 +256,149 @@ fn a_reload_keeps_an_open_message_and_the_what_if_that_loses_it() {
     assert!(page.model.activity.what_if().is_some());
 }
 
-/// Stores a tab as 0.1 did, and opens it.
-fn open_old(values: [(&str, &str); 3]) -> TestPage {
-    testing::clear();
-    for (name, text) in values {
-        testing::plant(name, text);
-    }
-    TestPage::start("")
+#[test]
+fn back_from_a_class_returns_to_the_plan_as_it_was_left() {
+    let mut page = TestPage::start("plan=replication");
+    page.send(PlanEditorMsg::Toggle(1));
+    let editor = screen(&mut page);
+    page.send(PlanEditorMsg::Present(Entry::Title(false)));
+    let title = screen(&mut page);
+    let plan = page.model.place();
+    assert!(page.back());
+    assert_eq!((page.model.place(), page.model.presentation.is_on), (plan, false));
+    assert_eq!(compare(&editor, &screen(&mut page)), Ok(()));
+    assert!(page.forward());
+    assert_eq!(compare(&title, &screen(&mut page)), Ok(()));
 }
 
 #[test]
-fn the_runs_and_bookmarks_of_an_earlier_release_open() {
-    let own = Model::after(ActMsg::Line("crash broker-2".into())).text();
-    let drawn = "whiteboard=lagging-followers&play=start";
-    let cases = [
-        ("challenge=02-another-leader", "level 1,0, 02-another-leader".to_owned()),
-        ("challenge=02-another-leader", "level 02-another-leader".to_owned()),
-        ("claim=05-stale-reads", "claim 05-stale-reads".to_owned()),
-        ("lesson=04-isr", "04-isr open".to_owned()),
-        ("passage=04-isr&card=2", "passage 04-isr 2".to_owned()),
-        ("lab=1", format!("incident lab={}", kraftscope_tutorials::labs::NAMES[0])),
-        (drawn, format!("drawn {drawn}")),
-        ("home", "home".to_owned()),
-    ];
-    for (link, bookmark) in cases {
-        testing::clear();
-        let shown = &TestPage::start(link).model;
-        let mut page = open_old([("session", &shown.text()), ("lesson", &bookmark), ("own", &own)]);
-        assert_eq!(page.model.place(), shown.place(), "{bookmark}");
-        page.save();
-        assert_eq!(storage::load("lesson"), None);
-        page.send(PageMsg::Sandbox);
-        assert_eq!(page.model.text(), own, "{bookmark}");
+fn starting_a_class_again_adds_no_history_entry() {
+    let mut page = TestPage::start("plan=replication");
+    for _ in 0..3 {
+        page.send(PlanEditorMsg::Present(Entry::Title(false)));
+        page.send(PresentMsg::Toggle);
     }
+    assert_eq!((page.back(), page.back()), (true, false));
 }
 
 #[test]
-fn a_run_of_an_earlier_release_opens_in_its_scene_with_the_previous_run() {
-    let run = Model::after(ActMsg::Line("crash broker-2".into())).text();
-    let previous = Model::after(ActMsg::Line("crash broker-3".into())).text();
-    let mut page = open_old([("session", &run), ("scene", "v1 quorum"), ("own", &previous)]);
-    assert_eq!((page.model.text(), page.model.scene_name()), (run, Some("quorum".to_owned())));
-    page.send(RunMsg::Swap);
-    assert_eq!(page.model.text(), previous);
+fn a_class_explains_its_terms_before_and_after_a_reload() {
+    let mut page = TestPage::start("plan=replication");
+    page.send(PlanEditorMsg::Present(Entry::Step(2)));
+    assert!(page.model.activity.lesson().is_some_and(|lesson| !lesson.terms.is_empty()));
+    check_reload(&mut page);
+}
+
+#[test]
+fn back_does_not_bring_back_a_deleted_plan() {
+    let mut page = TestPage::start("plan=blank");
+    page.send(PlanEditorMsg::AddText);
+    assert_eq!(own_plans().len(), 1);
+    page.send(PlanEditorMsg::Reset);
+    assert!(page.back());
+    assert_eq!((&page.model.page, own_plans().len()), (&Some(Page::Teach), 0));
+}
+
+#[test]
+fn a_reload_keeps_the_line_numbers_of_a_comparison() {
+    let numbers = |page: &TestPage| {
+        let steps = &page.model.activity.comparison().expect("a comparison").setup.script.steps;
+        Vec::from_iter(steps.iter().map(|step| step.number))
+    };
+    let mut page = TestPage::start("sandbox");
+    page.send(CompareMsg::Load(include_str!("../../../../compare/leader-crash.txt").to_owned()));
+    page.rest();
+    let before = numbers(&page);
+    page.reload();
+    page.rest();
+    assert!(before.iter().any(Option::is_some));
+    assert_eq!(numbers(&page), before);
+}
+
+#[test]
+fn a_reload_keeps_the_status_of_the_backup_dialog_above_a_lesson() {
+    let mut page = TestPage::start(TASK);
+    act(&mut page, "crash broker-1");
+    page.send(BackupMsg::Save);
+    check_reload(&mut page);
+    assert_eq!(page.screens.backup.stage, backup::Stage::Downloaded);
+}
+
+#[test]
+fn a_link_closes_the_search_of_the_run_that_it_replaces() {
+    let mut page = broken("crash broker-2");
+    page.send(PageMsg::Open(Overlay::Search));
+    page.visit(&link_with("isolate broker-3"));
+    assert_eq!(page.model.overlay, None);
+}
+
+#[test]
+fn back_restores_the_way_to_the_card_that_a_new_run_has_replaced() {
+    let mut page = TestPage::start(TASK);
+    let card = page.model.place();
+    page.send(RunMsg::Fresh);
+    page.visit("lesson=02");
+    assert!(page.back());
+    assert_eq!(page.model.suspended_card, card);
+}
+
+#[test]
+fn a_reload_keeps_the_cursor_and_the_scene_in_a_labs_run() {
+    let mut page = TestPage::start("lab=vote");
+    page.rest();
+    page.send(TimeMsg::Back);
+    page.send(PageMsg::Scene("cluster".into()));
+    page.rest();
+    let shown = (page.model.position(), page.model.subject());
+    check_reload(&mut page);
+    assert_eq!((page.model.position(), page.model.subject()), shown);
+}
+
+#[test]
+fn each_written_lesson_keeps_its_answers_until_it_is_rewritten() {
+    let first = include_str!("../../../../../tutorials/chapters/03-leader-dies/en.md");
+    let second = include_str!("../../../../../tutorials/chapters/04-isr/en.md");
+    let open = |page: &mut TestPage, text: &str| {
+        page.reopen(&Place::Run(text.to_owned()).to_string());
+        let cards = &page.model.activity.lesson().expect("a lesson").lesson.cards;
+        let question = cards.iter().position(|card| card.predict.is_some()).expect("a question");
+        page.send(LessonMsg::Card(question));
+        page.model.activity.lesson().expect("a lesson").progress().answer
+    };
+    let mut page = TestPage::start("learn");
+    for (text, answer) in [(first, 0), (second, 1)] {
+        assert_eq!(open(&mut page, text), None);
+        page.send(LessonMsg::Answer(answer));
+    }
+    assert_eq!([open(&mut page, first), open(&mut page, second)], [Some(0), Some(1)]);
+    assert_eq!(open(&mut page, &first.replace("heartbeat", "heart beat")), None);
+}
+
+#[test]
+fn a_reload_during_a_visit_to_an_earlier_moment_keeps_the_why_card() {
+    let mut page = TestPage::start("sandbox");
+    page.run_until("time >= 15s");
+    act(&mut page, "pause broker-3");
+    page.run_until("time >= 20s");
+    let query = Query::parse("high-watermark", &page.model.session.names()).expect("a question");
+    page.send(WhyMsg::Ask(query));
+    let origin = page.model.position();
+    let contents = page.model.why_contents().expect("an answer");
+    let checks = &contents.decision().expect("a decision").checks;
+    let mut inputs = checks.iter().flat_map(|check| &check.operands);
+    let input = inputs.rfind(|input| input.origin == Origin::FetchOffset).expect("an input");
+    page.send(WhyMsg::Trace(*input));
+    assert!(page.model.position() < origin);
+    check_reload(&mut page);
+    page.send(WhyMsg::Return);
+    assert_eq!(page.model.position(), origin);
+}
+
+#[test]
+fn back_and_forward_keep_a_topic_that_has_been_typed() {
+    let mut page = TestPage::start("plan=replication");
+    page.send(PlanEditorMsg::TypeTopic("my orders?".into()));
+    page.send(PlanEditorMsg::Swap(1, 0));
+    assert!(page.back() && page.forward());
+    assert_eq!(page.screens.plan.topic_name(), "my orders?");
 }

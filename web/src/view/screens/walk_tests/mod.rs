@@ -6,6 +6,7 @@
 //! `KRAFTSCOPE_WALK=START:SEED` repeats one walk, and `KRAFTSCOPE_WALKS=N` takes that many from each start.
 
 mod cases;
+mod formats;
 mod properties;
 mod steps;
 
@@ -16,7 +17,7 @@ use properties::Property;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 const STEPS_PER_WALK: usize = 24;
-const WALKS_PER_START: u64 = 8;
+const WALKS_PER_START: u64 = 18;
 /// How many walks the quick tests take.
 const SAMPLED_WALKS: usize = 30;
 
