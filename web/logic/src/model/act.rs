@@ -185,7 +185,8 @@ impl Model {
         let position = self.position();
         let withdrawn = experiment::withdraw_follow_up(self);
         let gaps = self.session.history().gaps().len();
-        match self.context.stage.session.act(self.context.stage.player.time(), actions) {
+        let beat_end = self.reel.shot().map(|shot| shot.beat.to.event);
+        match self.context.stage.session.act_during(beat_end, self.context.stage.player.time(), actions) {
             Err(refusal) => {
                 if let Some(withdrawn) = withdrawn {
                     withdrawn.put_back(self);

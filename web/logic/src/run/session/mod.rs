@@ -375,6 +375,19 @@ impl Session {
     /// Performs actions at the cursor, at time `at`. Returns an error message if the first action is rejected; later
     /// rejections are ignored.
     pub(crate) fn act(&mut self, at: Time, actions: &[Action]) -> Result<ActOutcome, String> {
+        self.act_during(None, at, actions)
+    }
+
+    /// The same, in the middle of a beat that ends at this event. The rest of the beat was simulated ahead, so it does not
+    /// become a branch if the run has no other future.
+    pub(crate) fn act_during(
+        &mut self,
+        beat_end: Option<StepId>,
+        at: Time,
+        actions: &[Action],
+    ) -> Result<ActOutcome, String> {
+        let is_unseen = beat_end.is_some_and(|end| self.end() <= end)
+            && self.interventions().last().is_none_or(|last| last.event <= self.event());
         let mut count = 0;
         let before = self.event();
         let actions = together(actions.to_vec(), self.history.sim().world());
@@ -392,6 +405,9 @@ impl Session {
                 // The other half of this pair was already in effect, as with a link that is cut in one direction.
                 Err(_) => {}
             }
+        }
+        if is_unseen {
+            self.history.take_inactive_branches();
         }
         self.keep_branches();
         self.forget_actions_after(StepId(self.event().0 - u64::from(count)));

@@ -13,7 +13,6 @@ use crate::store::saving;
 use crate::view::app::narration;
 use crate::view::screens::test_page::TestPage;
 use kraftscope_core::history::Intervention;
-use kraftscope_tutorials::Chapter;
 
 /// How much of the page a failure quotes, in characters.
 const EXCERPT: usize = 150;
@@ -190,9 +189,7 @@ impl Work {
             line[..end].to_owned()
         };
         let actions = own.into_iter().map(line).collect();
-        // All written lessons share one record, which is the open one's. The shelf has the answers to each.
-        let records = model.coursework.records.iter().filter(|record| name_of(record) != Chapter::OWN.name);
-        Work { actions, records: records.cloned().collect() }
+        Work { actions, records: model.coursework.records.clone() }
     }
 
     /// Checks that the browser still stores it, unless the step says that it discards some.
