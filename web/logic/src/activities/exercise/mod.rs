@@ -7,6 +7,7 @@
 mod cause;
 pub mod excerpt;
 
+use crate::activities::challenge::task::TaskMsg;
 use crate::address::round::RoundKind;
 use crate::address::{Page, Place};
 use crate::i18n::caption::Caption;
@@ -342,7 +343,8 @@ pub(crate) fn open_exercise(model: &mut Model, place: Place) {
 /// Opens a stored exercise. Its stage is shown once the screen has fetched the recording.
 pub(crate) fn restore(model: &mut Model, saved: SavedExercise, stage: SavedStage) {
     match place_of(&saved.link) {
-        Some(place @ Place::Task(_)) => open_exercise(model, place),
+        // The student may have left this homework since, or opened another.
+        Some(Place::Task(text)) => drop(TaskMsg::Open(text).apply(model)),
         Some(place) => drop(open_named_exercise(model, place)),
         None => return,
     }

@@ -380,7 +380,15 @@ impl Homework {
         work.assess(&item.name, &entry.rubric).cards()
     }
 
-    /// What opens an item. A lesson resumes after the last finished card before the first unfinished one.
+    /// The 0-based card at which a lesson resumes: after the last finished card before the first unfinished one.
+    pub fn next_card(&self, item: &Item, model: &Model) -> usize {
+        let cards = self.cards(item, model);
+        let first_open = cards.iter().filter(|(_, is_finished)| !is_finished).map(|(card, _)| *card).min();
+        let following = cards.iter().map(|(card, _)| card + 1);
+        following.filter(|next| first_open.is_some_and(|open| *next <= open)).max().unwrap_or(0)
+    }
+
+    /// What opens an item.
     fn address(&self, item: &Item, model: &Model) -> String {
         if item.kind != ItemKind::Lesson {
             return item.to_string();
@@ -388,13 +396,7 @@ impl Homework {
         let Some(entry) = model.coursework.catalog.entry(item) else {
             return item.to_string();
         };
-        let cards = self.cards(item, model);
-        let first_open = cards.iter().filter(|(_, is_finished)| !is_finished).map(|(card, _)| *card).min();
-        let card = cards
-            .iter()
-            .map(|(card, _)| card + 1)
-            .filter(|next| first_open.is_some_and(|open| *next <= open))
-            .max();
+        let card = self.next_card(item, model);
         let names = CardNames::of(&item.name);
         let choice = |card| {
             self.attempt
@@ -403,6 +405,6 @@ impl Homework {
                 .and_then(|work| work.choice(&names, card))
                 .map_or("-".to_owned(), |it| it.to_string())
         };
-        format!("{item} {} {}", card.unwrap_or(0), (0..entry.cards).map(choice).collect::<Vec<_>>().join(","))
+        format!("{item} {card} {}", (0..entry.cards).map(choice).collect::<Vec<_>>().join(","))
     }
 }

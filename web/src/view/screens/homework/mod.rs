@@ -65,6 +65,7 @@ fn summary(homework: &Homework, task: &Task, model: &Model, link: &Link) -> Html
         text("span", "note", share(lang, "homework.points", progress.points as usize, progress.max as usize)),
         html! { <progress aria-label={tr(lang, "homework")} max={progress.total.to_string()} value={progress.done.to_string()} /> },
     ];
+    parts.extend(has_written_questions(task).then(|| text("p", "note", tr(lang, "homework.written"))));
     if homework.course.is_some() {
         let states = [("hw-saved", "saved"), ("hw-saving", "saving")];
         let states = states.map(|(class, name)| {
@@ -106,7 +107,7 @@ fn item(homework: &Homework, item: &Item, index: usize, model: &Model, link: &Li
         ("begun", Some((Rubric::Cards { goals, .. }, _))) if open.iter().all(|card| goals.contains(card)) => {
             count(lang, "homework.goal-left", next)
         }
-        ("begun", _) => count(lang, "homework.resume", next),
+        ("begun", _) => count(lang, "homework.resume", homework.next_card(item, model) + 1),
         (_, Some((_, minutes))) if item.kind == ItemKind::Lesson => count(lang, "course.minutes", minutes),
         _ => String::new(),
     };
