@@ -93,9 +93,10 @@ impl Progress {
         self.rounds.iter().find(|round| round.kind == kind && round.seed == seed)
     }
 
-    /// The latest round of this kind, if it has questions left.
+    /// The round of this kind to continue. If a link has begun another, it is the one with more answers, or else the later.
     pub fn unfinished(&self, kind: RoundKind) -> Option<&Round> {
-        self.rounds.iter().rfind(|round| round.kind == kind).filter(|round| !round.is_complete())
+        let begun = self.rounds.iter().filter(|round| round.kind == kind && !round.is_complete());
+        begun.max_by_key(|round| round.answers.len())
     }
 
     /// Stores a round, unless that would undo an answer to the same questions.

@@ -405,6 +405,18 @@ fn newer_rounds_never_push_out_the_unfinished_round_of_a_drill() {
 }
 
 #[test]
+fn a_round_from_a_link_does_not_take_the_place_of_a_further_one() {
+    let own = "round vote-1 7 1 vote-1:0=no=wrong vote-1:1=no=right vote-1:2";
+    let linked = ["0 vote-1:0=yes=right vote-1:1 vote-1:2", "0 vote-1:0=yes=right"];
+    for round in linked {
+        let progress =
+            Progress::parse(&format!("drills 2\n{own}\nround vote-1 999 {round}\n")).expect("progress");
+        let unfinished = progress.unfinished(RoundKind::parse("vote-1").expect("a drill"));
+        assert_eq!(unfinished.map(|round| round.seed), Some(7));
+    }
+}
+
+#[test]
 fn a_merge_continues_the_further_round_with_the_first_answers() {
     use storage::Work;
     let progress =
