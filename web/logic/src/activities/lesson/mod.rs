@@ -158,9 +158,13 @@ impl ActivityMsg for LessonMsg {
     }
 }
 
-/// The open lesson's progress. A passage has none.
+/// The open lesson's progress. A passage has none, and the shelf has a written lesson's.
 fn progress_record(model: &Model) -> Option<String> {
-    model.activity.lesson().filter(|state| state.passage.is_none()).map(LessonState::record)
+    model
+        .activity
+        .lesson()
+        .filter(|state| state.passage.is_none() && state.own.is_none())
+        .map(LessonState::record)
 }
 
 /// Opens a lesson at this card, or where the user left it.

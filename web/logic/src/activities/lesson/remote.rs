@@ -109,7 +109,9 @@ impl LessonState {
         let progress = self.progress_mut();
         progress.answer = vote;
         progress.is_waived = vote.is_none();
-        cx.emit(Effect::Progress(self.record()));
+        if self.own.is_none() {
+            cx.emit(Effect::Progress(self.record()));
+        }
         cx.emit(Effect::Save);
     }
 }

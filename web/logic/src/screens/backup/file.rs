@@ -3,7 +3,7 @@
 //! Format 1 is the line `kraftscope work 1` and a JSON object with the `pieces` and their `checksum`. Line breaks within a
 //! piece are escaped, so an editor or a mail program that changes the file's line endings does not change the work.
 //! Format 2 adds the pieces `whiteboard` and `plan.NAME`. Format 3 can have a lecturer's own plans, and format 4
-//! plans with choices. Format 5 adds the piece `runs`, and incidents with several attempts. Its
+//! plans with choices. Format 5 adds the pieces `runs` and `copy.NAME`, and incidents with several attempts. Its
 //! `drafts.KIND` replace the single drafts. Every file is written in the newest format.
 
 use super::work::{Work, is_known};

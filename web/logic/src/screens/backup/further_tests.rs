@@ -96,6 +96,17 @@ fn a_run_opens_in_the_scene_in_which_it_was_saved() {
 }
 
 #[test]
+fn a_plan_that_is_a_copy_stays_marked() {
+    let mut page = other_browser("plan=blank");
+    page.send(plan::PlanEditorMsg::AddText);
+    let (name, _) = plan::own_plans().pop_first().expect("a plan");
+    plan::shelf::mark_as_copy(name.clone());
+    let file = saved(&mut page);
+    load_all(&mut other_browser("teach"), &file);
+    assert!(plan::own_plans().contains_key(&name) && plan::shelf::is_copy(&name));
+}
+
+#[test]
 fn an_older_backup_leaves_a_lesson_at_its_later_step() {
     let mut page = TestPage::open("lesson=04-isr&card=2");
     let text = saved(&mut page);

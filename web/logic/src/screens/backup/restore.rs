@@ -2,7 +2,7 @@
 
 use super::kinds::Kind;
 use super::title;
-use super::work::{self, ATTEMPT, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, Work};
+use super::work::{self, ATTEMPT, COPY, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, Work};
 use crate::activities::compare::CompareMsg;
 use crate::activities::open::Open;
 use crate::activities::restore::{RestoreMsg, migrate};
@@ -127,6 +127,7 @@ fn put(screens: &mut Screens, name: &str, text: &str, cx: &mut Context<'_>) -> R
     let (kind, subject) = work::split(name);
     match kind {
         TASK => assign::import_task(text)?,
+        COPY => plan::shelf::mark_as_copy(subject.to_owned()),
         OPEN_HOMEWORK => cx.model.coursework.homework = Homework::read(text),
         _ if let Some(kind) = drafts::kind_of_old_piece(name) => kind.import(text)?,
         PLAN if !subject.is_empty() => plan::import(subject, text)?,

@@ -3,7 +3,7 @@
 use super::kinds::Kind;
 use crate::activities::compare;
 use crate::model::Model;
-use crate::model::coursework::PROGRESS;
+use crate::model::coursework::{PROGRESS, name_of};
 use crate::model::saved::{SavedFrame, SavedStage};
 use crate::model::shelf::Change;
 use crate::run::session::{Session, has_actions};
@@ -11,6 +11,7 @@ use crate::screens::{assign, drafts, plan, shelf};
 use crate::storage;
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_grading::Task;
+use kraftscope_tutorials::Chapter;
 use std::collections::BTreeMap;
 
 /// The text of each piece, by its name: a kind, and for most kinds a dot and a subject, as in `lab.vote`.
@@ -25,6 +26,8 @@ pub(super) const ATTEMPT: &str = "attempt";
 /// With a subject, the lecturer's plan of that name. Before format 5 also an edited built-in plan, and without a subject
 /// the address of the open one.
 pub(super) const PLAN: &str = "plan";
+/// Marks the plan with its subject as a copy of another.
+pub(super) const COPY: &str = "copy";
 /// The task of the current homework. The work on it is another piece.
 pub(super) const OPEN_HOMEWORK: &str = "open-homework";
 /// A task that the user has set.
@@ -44,7 +47,7 @@ pub(super) fn is_entry(name: &str) -> bool {
 pub(super) fn is_known(name: &str) -> bool {
     is_entry(name)
         || drafts::kind_of_old_piece(name).is_some()
-        || matches!(name.split_once('.'), Some((TASK | PLAN, _)))
+        || matches!(name.split_once('.'), Some((TASK | PLAN | COPY, _)))
         || [RUN, EARLIER_RUN, ATTEMPT, PLAN, OPEN_HOMEWORK].contains(&name)
 }
 
@@ -54,14 +57,17 @@ pub(super) fn collect(model: &Model) -> Work {
     for name in storage::names().into_iter().filter(|name| is_entry(name)) {
         work.extend(storage::load(&name).filter(|text| !text.is_empty()).map(|text| (name, text)));
     }
-    for record in &model.coursework.records {
-        let subject = record.split(' ').next().unwrap_or_default();
-        work.insert(format!("{PROGRESS}.{subject}"), record.clone());
+    // 0.1 stored one record for all written lessons, which applies only to the lesson that its tab had open.
+    for record in model.coursework.records.iter().filter(|record| name_of(record) != Chapter::OWN.name) {
+        work.insert(format!("{PROGRESS}.{}", name_of(record)), record.clone());
     }
     for text in assign::remembered() {
         work.extend(Task::read(&text).ok().map(|task| (format!("{TASK}.{}", task.id()), text)));
     }
     for (name, address) in plan::own_plans() {
+        if plan::shelf::is_copy(&name) {
+            work.insert(format!("{COPY}.{name}"), true.to_string());
+        }
         work.insert(format!("{PLAN}.{name}"), address);
     }
     work.extend(

@@ -188,6 +188,12 @@ pub(super) fn store(name: String, text: String, is_copy: bool) {
     storage::update(KEY, move |shelf: &mut Shelf| shelf.put(&name, &text, is_copy));
 }
 
+pub(in crate::screens) fn mark_as_copy(name: String) {
+    storage::update(KEY, move |shelf: &mut Shelf| {
+        shelf.copies.insert(name.clone(), true);
+    });
+}
+
 pub(super) fn remove(name: String) {
     storage::update(KEY, move |shelf: &mut Shelf| {
         shelf.plans.remove(&name);
