@@ -33,7 +33,9 @@ fn reads_a_log(page: &mut Page) -> Result<()> {
 fn agrees_with_its_words(page: &mut Page) -> Result<()> {
     page.look(View { reduced_motion: true, ..View::default() })?;
     page.open("#sandbox")?;
-    page.run("kraftscope.pause(); kraftscope.until('ready'); kraftscope.act('crash broker-1')", &[])?;
+    let run =
+        "topic orders partitions 1 replicas 3\nproducer topics orders interval 400ms\n----\nuntil ready\n";
+    page.run("kraftscope.load(arguments[0]); kraftscope.act('crash broker-1')", &[json!(run)])?;
     let silence = |text: &str| format!("{text}.match(/no heartbeat for [\\d.]+ s/)?.[0]");
     let drawn = silence("document.querySelector('[data-testid=stage] svg').textContent");
     let mut readings = Vec::new();

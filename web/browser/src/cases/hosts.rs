@@ -14,8 +14,9 @@ pub(super) const CASES: &[Case] = &[
 const COPY: &str = if cfg!(target_os = "macos") { "Meta+c" } else { "Control+c" };
 const PASTE: &str = if cfg!(target_os = "macos") { "Meta+v" } else { "Control+v" };
 const NO_FALLBACK: &str = "document.execCommand = () => false";
-/// The live region keeps an earlier announcement for a while, out of sight.
-const SAYS_COPIED: &str = "document.body.innerText.replace(aloud.innerText, '').includes('Copied')";
+/// The live regions keep an earlier announcement for a while, out of sight.
+const SAYS_COPIED: &str = "[...document.querySelectorAll('#aloud, #dialog-aloud')]
+    .reduce((text, region) => text.replace(region.innerText, ''), document.body.innerText).includes('Copied')";
 
 /// Checks the real clipboard by pasting it into a new field.
 fn expect_clipboard(page: &Page, expected: &str) -> Result<()> {

@@ -162,6 +162,8 @@ fn updates(page: &mut Page) -> Result<()> {
     ensure!(is_kept == true, "the update deleted the open page's files");
     let worker = use_worker(page)?;
     ensure!(worker.contains(&Host::hash(1)), "the page of version 1 started {worker}");
+    // Otherwise the next page would open with the plan, and start its worker at once.
+    page.click("nav-sandbox")?;
     host.set_health(Health::Unreachable);
     page.open_url(&host.url())?;
     expect_version(page, 2)?;
