@@ -205,7 +205,8 @@ impl Model {
         if self.show_drawn_logs() {
             self.notice = None;
         } else {
-            self.notify(Notice::good("notice.loaded", Vec::new()).with_way_back());
+            let notice = self.loaded_notice().with_way_back();
+            self.notify(notice);
         }
         self.report_unplayed();
     }
@@ -290,7 +291,9 @@ impl Context {
 
     /// Warns that the run which has just loaded may have been cut off. Any other warning stays.
     fn report_missing_checksum(&mut self, text: &str) {
-        if lacks_checksum(text) && self.notice.as_ref().is_some_and(|notice| notice.key == "notice.loaded") {
+        if lacks_checksum(text)
+            && self.notice.as_ref().is_some_and(|notice| notice.key == self.loaded_notice().key)
+        {
             self.notify(Notice::good("notice.no-checksum", Vec::new()).with_way_back());
         }
     }

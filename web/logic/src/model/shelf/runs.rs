@@ -53,7 +53,7 @@ impl Model {
         };
         self.shelf.tab.own = Some(own.clone());
         if own.is_work() && own.run != self.text() {
-            let notice = self.notice.take().unwrap_or_else(|| Notice::good("notice.loaded", Vec::new()));
+            let notice = self.notice.take().unwrap_or_else(|| self.loaded_notice());
             self.notify(notice.with_way_back());
         }
         self.keep_run(own);
@@ -140,6 +140,12 @@ impl Context {
     pub(in crate::model) fn borrow_run(&mut self) {
         self.is_borrowed = true;
         self.run_id = self.shelf.new_run_id();
+    }
+
+    /// Reports that a run has been loaded, and where the user finds the one that they had built.
+    pub(in crate::model) fn loaded_notice(&self) -> Notice {
+        let is_kept = self.is_borrowed && self.shelf.tab.own.as_ref().is_some_and(SavedStage::is_work);
+        Notice::good(if is_kept { "notice.loaded.kept" } else { "notice.loaded" }, Vec::new())
     }
 
     /// Whether there is a previous run.

@@ -13,6 +13,7 @@ use crate::model::{
 };
 use crate::run::conditions;
 use crate::run::select::Selection;
+use crate::run::session::Session;
 use kraftscope_core::mode::Mode;
 use std::collections::BTreeSet;
 
@@ -58,6 +59,10 @@ pub(super) fn all(model: &Model) -> Vec<Row> {
     if model.has_previous() && !model.is_guided() {
         all.push(labelled("notice.previous.back", RunMsg::Swap.into()));
     }
+    all.extend(model.earlier_runs().into_iter().map(|kept| {
+        let name = Session::name_of(&kept.run, lang).unwrap_or_default();
+        Row::command(format!("{}: {name}", tr(lang, "more.runs")), RunMsg::Reopen(kept.run.clone()))
+    }));
     all.extend(model.exports().into_iter().flat_map(|(kind, forms)| {
         let what = tr(lang, &format!("export.{kind}"));
         let taken = move |form| {

@@ -41,6 +41,8 @@ use undo::{Gesture, Transition, UndoStack};
 
 /// The element id of the text box.
 pub const FIELD: &str = "board-text";
+/// The key of the notice that an edit was refused.
+const UNCHANGED: &str = "board.unchanged";
 
 /// Messages for the whiteboard.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -307,6 +309,7 @@ impl Whiteboard {
         self.errand = None;
         self.has_paper = false;
         self.tour.step = None;
+        cx.model.take_notice_if(|notice| notice.key == UNCHANGED);
         self.publish(transition, cx);
     }
 
@@ -338,7 +341,7 @@ impl Whiteboard {
 }
 
 fn refuse(why: String, cx: &mut Context<'_>) {
-    cx.model.notify(Notice::bad("board.unchanged", vec![("why", why)]));
+    cx.model.notify(Notice::bad(UNCHANGED, vec![("why", why)]));
 }
 
 /// The text of the drawing that a link names.

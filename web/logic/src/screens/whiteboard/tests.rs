@@ -30,6 +30,8 @@ fn an_edit_of_the_picture_does_not_overwrite_a_text_with_an_error() {
     page.send(BoardMsg::Edit(Edit::Row(0, RowEdit::Remove)));
     assert_eq!(board(&page).contents.text, text);
     assert!(page.model.refusal().expect("a notice").contains("Line 4 of the text"));
+    page.send(BoardMsg::Type(text.replace("leeder", "leader")));
+    assert_eq!(page.model.refusal(), None);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::challenge::authoring::Draft;
 use crate::activities::challenge::task::TaskMsg;
-use crate::i18n::{capital, goal, tr};
+use crate::i18n::{Lang, capital, goal, tr};
 use crate::model::{Model, Msg, PageMsg};
 use crate::screens::challenge_draft::{ChallengeDraft, ChallengeDraftMsg};
 use crate::screens::drafts::Kind;
@@ -17,10 +17,18 @@ pub(crate) fn view(state: &ChallengeDraft, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let body = match state.reached() {
         None => Html::default(),
-        Some([]) => html! { <p data-testid="make-nothing">{ tr(lang, "make.nothing") }</p> },
+        Some([]) if Kind::Challenge.drafts().is_empty() => advice(&[], lang),
         Some(reached) => form(state, reached, model, link),
     };
     dialog(lang, "make", tr(lang, "make.title"), link.on_click(PageMsg::Close), body)
+}
+
+fn advice(reached: &[String], lang: Lang) -> Html {
+    if reached.is_empty() {
+        html! { <p data-testid="make-nothing">{ tr(lang, "make.nothing") }</p> }
+    } else {
+        html! { <p class="note">{ tr(lang, "make.what") }</p> }
+    }
 }
 
 fn form(state: &ChallengeDraft, reached: &[String], model: &Model, link: &Link) -> Html {
@@ -50,7 +58,7 @@ fn form(state: &ChallengeDraft, reached: &[String], model: &Model, link: &Link) 
     html! {
         <div class="group">
             { chooser.view() }
-            <p class="note">{ tr(lang, "make.what") }</p>
+            { advice(reached, lang) }
             <ul class="challenge-goals">{ for reached.iter().map(choice) }</ul>
             <input class="field wide-field" data-testid="make-title" placeholder={tr(lang, "make.title-field")} aria-label={tr(lang, "make.title-field")}
                 value={draft.title.clone()} oninput={link.on_input(ChallengeDraftMsg::Title)} />

@@ -2,6 +2,7 @@
 
 use super::properties::compare;
 use crate::activities::challenge::ChallengeMsg;
+use crate::activities::challenge::task::TaskMsg;
 use crate::activities::compare::CompareMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::what_if::{WhatIfMsg, what_if_offers};
@@ -10,11 +11,14 @@ use crate::model::why::WhyMsg;
 use crate::model::{ActMsg, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, TimeMsg};
 use crate::run::select::{Ask, Selection};
 use crate::screens::backup::{self, BackupMsg};
+use crate::screens::challenge_draft::ChallengeDraftMsg;
+use crate::screens::homework::HomeworkMsg;
 use crate::screens::plan::{Entry, PlanEditorMsg, own_plans};
 use crate::storage::testing;
 use crate::view::screens::test_page::TestPage;
 use kraftscope_core::decision::Origin;
 use kraftscope_core::world::action::Action;
+use kraftscope_grading::Task;
 use kraftscope_scenes::Query;
 
 const TASK: &str = "lesson=03-leader-dies&card=8";
@@ -401,4 +405,70 @@ fn back_and_forward_keep_a_topic_that_has_been_typed() {
     page.send(PlanEditorMsg::Swap(1, 0));
     assert!(page.back() && page.forward());
     assert_eq!(page.screens.plan.topic_name(), "my orders?");
+}
+
+#[test]
+fn homework_names_the_step_at_which_its_lesson_continues() {
+    let task = Task::read("task 5\nitem lesson 01-partition\n").expect("a task");
+    let mut page = TestPage::start(&Place::Task(task.text()).to_string());
+    page.send(HomeworkMsg::Open(task.items[0].clone()));
+    page.send(LessonMsg::Answer(0));
+    page.send(TaskMsg::List);
+    let list = screen(&mut page);
+    page.send(HomeworkMsg::Open(task.items[0].clone()));
+    let step = page.model.activity.lesson().expect("a lesson").index + 1;
+    assert!(list.contains(&format!("continue with step {step}")));
+}
+
+#[test]
+fn back_returns_to_homework_that_was_left() {
+    let task = Task::read("task 5\nitem lesson 01-partition\n").expect("a task");
+    let mut page = TestPage::start(&Place::Task(task.text()).to_string());
+    let list = screen(&mut page);
+    page.send(TaskMsg::Leave);
+    assert!(page.back());
+    assert_eq!(compare(&list, &screen(&mut page)), Ok(()));
+}
+
+#[test]
+fn homework_says_that_its_points_omit_written_answers() {
+    for (question, has_note) in [("", false), ("? Why?\n", true)] {
+        let task = Task::read(&format!("task 5\nitem lesson 01-partition\n{question}")).expect("a task");
+        let mut page = TestPage::start(&Place::Task(task.text()).to_string());
+        assert_eq!(screen(&mut page).contains("do not include written answers"), has_note);
+    }
+}
+
+#[test]
+fn the_drafts_of_challenges_are_listed_for_a_run_without_actions() {
+    let mut page = TestPage::start("sandbox");
+    page.send(PageMsg::Open(Overlay::Make));
+    page.send(ChallengeDraftMsg::Title("Two copies".into()));
+    page.visit("lesson=01");
+    page.reopen("teach");
+    page.send(PageMsg::Open(Overlay::Make));
+    assert!(screen(&mut page).contains("Two copies"));
+}
+
+#[test]
+fn a_link_says_where_the_users_run_is_kept_and_search_finds_it() {
+    let mut page = broken("crash broker-2");
+    page.reopen(&link_with("isolate broker-3"));
+    assert_eq!(page.model.notice().map(|notice| notice.key), Some("notice.loaded.kept"));
+    act(&mut page, "crash broker-1");
+    page.visit("search=earlier runs");
+    assert!(screen(&mut page).contains("Broker 2 crashes"));
+}
+
+#[test]
+fn acting_in_the_middle_of_a_restored_beat_leaves_no_branch() {
+    let mut page = TestPage::start("sandbox");
+    page.send(RunMsg::Load("topic orders partitions 1 replicas 3\nproducer topics orders interval 400ms\n----\nuntil acked >= 1\n".into()));
+    page.send(TimeMsg::Forward);
+    page.play(2);
+    page.reload();
+    assert!(page.model.session.end() > page.model.session.event());
+    page.send(ActMsg::Line("crash broker-2".into()));
+    let notice = page.model.notice().map(|notice| notice.key);
+    assert_eq!((page.model.session.branch_count(), notice), (1, Some("notice.done")));
 }
