@@ -9,7 +9,7 @@ use kraftscope_core::compare::target::here;
 use kraftscope_core::history::Intervention;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::time::Time;
-use kraftscope_core::world::action::Action;
+use kraftscope_core::world::action::{self, Action};
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_core::world::message_description::MessageDescription;
 use std::collections::VecDeque;
@@ -24,6 +24,8 @@ pub struct Plan {
     pub resume_time: Option<Time>,
     /// The actions come from another mode and have to be adapted.
     adapts: bool,
+    /// The clusters differ in their topics, so a command may name one that is missing.
+    has_other_topics: bool,
     /// The nodes of the faults that were chosen by role, each with the node that has taken its place. The latest is last.
     substitutes: Vec<(NodeId, NodeId)>,
     /// Those nodes for the latest such fault, including the ones that it has not hit.
@@ -114,6 +116,7 @@ impl Session {
             until: self.now(),
             resume_time: None,
             adapts,
+            has_other_topics: other.topics != self.genesis().topics,
             substitutes: Vec::new(),
             cast: Vec::new(),
             user_actions: Vec::new(),
@@ -160,6 +163,10 @@ impl Session {
             None if plan.adapts || planned.message.is_some() => here(action, self.history.sim().world())?,
             None => action,
         };
+        if plan.has_other_topics && matches!(action, Action::Call(..)) {
+            // The simulator would accept it, but the run's text could not be read again.
+            self.read(&action::show(&action, &self.history.names())).map_err(Inapplicable::NotNow)?;
+        }
         let time = self.next_due().map_or(planned.time, |due| due.min(planned.time)).max(self.now());
         if plan.resume_time == Some(planned.time) {
             plan.resume_time = Some(time.min(planned.time));

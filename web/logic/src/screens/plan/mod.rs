@@ -287,17 +287,19 @@ impl Plans {
 
     fn request_plan(&mut self, address: String, cx: &mut Context<'_>) {
         if address != self.memory.draft.text() {
-            // Back and Forward lead through the edits of one plan, whose sections and typed topic stay as they are.
+            // Back and Forward lead through the edits of one plan, whose sections and unfinished fields stay as they are.
             let base = |address: &str| {
                 Some(memory::base_of(address))
                     .filter(|base| !base.is_empty())
                     .unwrap_or_else(|| address.to_owned())
             };
             let is_same_plan = base(&address) == base(self.memory.draft.text());
-            let Fields { sections, topic, topic_error, .. } = std::mem::take(&mut self.memory.fields);
             if is_same_plan {
-                self.memory.fields = Fields { sections, topic, topic_error, ..Fields::default() };
+                self.memory.fields.removal = None;
+                // Typed minutes that are a number belong to the version that is being left.
+                self.memory.fields.minutes.take_if(|typed| controls::parse_minutes(&typed.text).is_some());
             } else {
+                self.memory.fields = Fields::default();
                 self.memory.picker.clear();
             }
         }

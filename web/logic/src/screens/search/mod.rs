@@ -189,7 +189,7 @@ impl Search {
         if self.search(cx.model) {
             self.delay_picture(cx);
         }
-        let answer = self.dialog.as_ref().or(self.page.as_ref()).and_then(SearchBox::expanded_run);
+        let answer = self.dialog.iter().chain(&self.page).find_map(SearchBox::expanded_run);
         if !self.is_typing
             && let Some(run) = answer
         {

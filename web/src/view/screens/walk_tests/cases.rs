@@ -14,6 +14,7 @@ use crate::screens::backup::{self, BackupMsg};
 use crate::screens::challenge_draft::ChallengeDraftMsg;
 use crate::screens::homework::HomeworkMsg;
 use crate::screens::plan::{Entry, PlanEditorMsg, own_plans};
+use crate::screens::setup::SetupMsg;
 use crate::storage::testing;
 use crate::view::screens::test_page::TestPage;
 use kraftscope_core::decision::Origin;
@@ -471,4 +472,15 @@ fn acting_in_the_middle_of_a_restored_beat_leaves_no_branch() {
     page.send(ActMsg::Line("crash broker-2".into()));
     let notice = page.model.notice().map(|notice| notice.key);
     assert_eq!((page.model.session.branch_count(), notice), (1, Some("notice.done")));
+}
+
+#[test]
+fn repeating_the_actions_leaves_out_a_record_for_a_removed_topic() {
+    let mut page = broken("call producer-1 send orders-0 - value tea");
+    act(&mut page, "crash broker-2");
+    page.send(SetupMsg::RemoveTopic(0));
+    page.send(SetupMsg::ApplyAgain);
+    page.rest();
+    assert!(page.model.text().contains("crash broker-2") && !page.model.text().contains("tea"));
+    check_reload(&mut page);
 }
