@@ -191,8 +191,10 @@ fn mark(MarkedRecord { partition, broker, offset }: &MarkedRecord, model: &Model
 
 /// The caption on the screen, unless it has to wait for the end of the motion.
 pub fn caption(model: &Model) -> Option<Caption> {
-    model.activity.demonstration()?;
-    model.playlist()?.steps.first()?.caption.clone().filter(|_| !model.reel.is_caption_pending())
+    if model.activity.demonstration().is_none() || model.reel.is_caption_pending() {
+        return None;
+    }
+    model.playlist()?.steps.first()?.caption.clone()
 }
 
 /// The chart of a result, if it takes the place of the scene. *Why?* shows the scene instead.
