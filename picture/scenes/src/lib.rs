@@ -42,6 +42,7 @@ pub use picture::{geometry, svg, text};
 pub use scenes::sequence;
 pub use scenes::{chart, description};
 pub use script::arrow;
+pub use state::partitions::high_watermark;
 pub use state::wire;
 pub use state::{belief, choice, guess, packet};
 

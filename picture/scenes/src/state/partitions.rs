@@ -5,7 +5,7 @@ use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView, ReplicaRole, TransactionFate};
 
 /// The high watermark of a partition: the leader's, or the last one that any leader had while there is none.
-pub(crate) fn high_watermark(row: &PartitionView) -> Offset {
+pub fn high_watermark(row: &PartitionView) -> Offset {
     let leader = row.copies.iter().find(|copy| copy.is_true_leader && copy.role == ReplicaRole::Leader);
     let committed = row.copies.iter().flat_map(|copy| &copy.log.cells).filter(|cell| cell.ever_committed);
     let known =

@@ -6,6 +6,7 @@ use crate::model::{Effect, Model, Notice, PageMsg};
 use crate::run::select::Selection;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::TopicPartition;
+use kraftscope_scenes::high_watermark;
 use kraftscope_whiteboard::{Drawing, Limit, MAX_EPOCHS, MAX_RECORDS, Misfit};
 
 /// Whether there are logs on the stage, and no open question that the whiteboard would answer.
@@ -20,7 +21,7 @@ pub(super) fn edit(model: &mut Model) -> Vec<Effect> {
     let sim = model.session.history().sim();
     let replicas = sim.world().registration(partition).map(|it| it.replicas).unwrap_or_default();
     let drawing = match Drawing::of_run(sim, partition) {
-        Ok(drawing) => without_assumed_values(drawing),
+        Ok(drawing) => without_assumed_values(with_shown_watermark(drawing, partition, model)),
         Err(misfit) => {
             model.overlay = None;
             model.notify(refusal(misfit, name));
@@ -47,6 +48,16 @@ fn chosen_partition(model: &Model) -> TopicPartition {
             .map(|row| row.partition)
             .unwrap_or_default(),
     }
+}
+
+/// A leader that is down has only its last checkpoint, but the picture keeps the high watermark that it had reached.
+fn with_shown_watermark(mut drawing: Drawing, partition: TopicPartition, model: &Model) -> Drawing {
+    if let Some(leader) = drawing.leader.map(|row| &drawing.rows[row]).filter(|leader| leader.down)
+        && let Some(row) = model.session.view().partitions.iter().find(|row| row.partition == partition)
+    {
+        drawing.high_watermark = Some(leader.end().min(high_watermark(row).0 as usize));
+    }
+    drawing
 }
 
 /// A high watermark that is not stated follows the user's edits.

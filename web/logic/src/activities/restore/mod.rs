@@ -114,6 +114,10 @@ fn restore_place(model: &mut Model, place: &Rc<SavedPlace>) -> Vec<Effect> {
         Err(error) => model.on_open_error(error),
         Ok(()) => Vec::new(),
     };
+    if frames.first().is_some_and(|frame| frame.activity.kind == drawn::KIND) {
+        // The drawing's run has replaced itself.
+        model.take_notice_if(|notice| notice.key == "board.kept");
+    }
     // Opening a card has reset the place within it.
     model.presentation.restore(presentation);
     if let Some(Place::Page(page)) = page.as_deref().and_then(place_of) {
