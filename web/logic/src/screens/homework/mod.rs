@@ -351,8 +351,11 @@ impl Homework {
                 for item in &task.items {
                     match item.kind {
                         ItemKind::Incident => Logbook::erase(&attempt_key(&task, &item.name)),
-                        ItemKind::Lab => Notebook::erase(&item.name),
-                        ItemKind::Challenge | ItemKind::Lesson | ItemKind::Drill => {}
+                        // Practice shares the lab's notebook, which may have nothing from this homework.
+                        ItemKind::Lab if self.attempt.state.work_on(item).is_some() => {
+                            Notebook::erase(&item.name)
+                        }
+                        ItemKind::Lab | ItemKind::Challenge | ItemKind::Lesson | ItemKind::Drill => {}
                     }
                 }
                 cx.model.erase_attempts(&task);
