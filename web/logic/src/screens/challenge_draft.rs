@@ -5,7 +5,7 @@ use super::Context;
 use super::drafts::{DraftMsg, Kind, OpenDraft};
 use super::view_state::{View, ViewState};
 use crate::activities::challenge::authoring::{Draft, reached_since};
-use crate::model::Overlay;
+use crate::model::{Model, Overlay};
 use serde::{Deserialize, Serialize};
 
 /// Messages for the dialog.
@@ -53,12 +53,12 @@ impl ChallengeDraft {
         draft
     }
 
-    pub(super) fn sync(&mut self, cx: &Context<'_>) {
+    pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         if cx.model.overlay != Some(Overlay::Make) {
             self.reached = None;
         } else if self.reached.is_none() && cx.model.job.is_none() {
             self.dialog.0.resume(Kind::Challenge);
-            self.reached = Some(reached_since(&cx.model.session));
+            self.reached = reached_in_own_run(cx.model);
         }
         self.dialog.save();
     }
@@ -77,4 +77,18 @@ impl ChallengeDraft {
         }
         open.edit(Kind::Challenge, if draft == Draft::default() { String::new() } else { draft.text() });
     }
+}
+
+/// What the user has brought about. Under a page, an activity in which they have done nothing gives way to their own run.
+/// `None` while that is loading.
+fn reached_in_own_run(model: &mut Model) -> Option<Vec<String>> {
+    let reached = reached_since(&model.session);
+    if !reached.is_empty() || model.page.is_none() || !model.is_guided() || model.presentation.is_on {
+        return Some(reached);
+    }
+    let cover = (model.page.take(), model.overlay.take());
+    model.leave_guided();
+    model.continue_restoring();
+    (model.page, model.overlay) = cover;
+    model.job.is_none().then(|| reached_since(&model.session))
 }
