@@ -111,8 +111,12 @@ impl Router {
         self.kind.set(kind);
         let (fragment, mark) = self.entry(place.as_ref(), || model.text(), model.view_name());
         let previous = self.current_place.replace(place);
-        // The whiteboard has its own undo, so its edits share one history entry.
-        let is_edit = model.shows_whiteboard() && matches!(previous, Some(Place::Page(Page::Whiteboard(_))));
+        // The edits of a drawing or a plan share one history entry, so that Back leaves its screen.
+        let is_edit = matches!(
+            (previous, &model.page),
+            (Some(Place::Page(Page::Whiteboard(_))), Some(Page::Whiteboard(_)))
+                | (Some(Place::Page(Page::Plan(_))), Some(Page::Plan(_)))
+        );
         if has_history_entry || is_edit {
             history::replace(&fragment, &mark);
         } else {

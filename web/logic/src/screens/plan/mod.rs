@@ -285,7 +285,7 @@ impl Plans {
 
     fn request_plan(&mut self, address: String, cx: &mut Context<'_>) {
         if address != self.memory.draft.text() {
-            // Back and Forward lead through the edits of one plan, whose sections and unfinished fields stay as they are.
+            // Another version of the same plan keeps its sections and unfinished fields.
             let base = |address: &str| {
                 Some(memory::base_of(address))
                     .filter(|base| !base.is_empty())

@@ -1,35 +1,29 @@
-//! The ways in which the page used to forget, one by one.
+//! What must not be forgotten in the sandbox, a lesson or a challenge, one case at a time.
 
 use super::properties::compare;
 use crate::activities::challenge::ChallengeMsg;
-use crate::activities::challenge::task::TaskMsg;
 use crate::activities::compare::CompareMsg;
 use crate::activities::lesson::LessonMsg;
-use crate::activities::what_if::{WhatIfMsg, what_if_offers};
-use crate::address::{Page, Place};
+use crate::address::Place;
 use crate::model::why::WhyMsg;
 use crate::model::{ActMsg, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg, TimeMsg};
 use crate::run::select::{Ask, Selection};
 use crate::screens::backup::{self, BackupMsg};
-use crate::screens::challenge_draft::ChallengeDraftMsg;
-use crate::screens::homework::HomeworkMsg;
-use crate::screens::plan::{Entry, PlanEditorMsg, own_plans};
 use crate::screens::setup::SetupMsg;
 use crate::storage::testing;
 use crate::view::screens::test_page::TestPage;
 use kraftscope_core::decision::Origin;
 use kraftscope_core::world::action::Action;
-use kraftscope_grading::Task;
 use kraftscope_scenes::Query;
 
 const TASK: &str = "lesson=03-leader-dies&card=8";
 
-fn act(page: &mut TestPage, line: &str) {
+pub(super) fn act(page: &mut TestPage, line: &str) {
     page.send(ActMsg::Line(line.into()));
     page.rest();
 }
 
-fn broken(line: &str) -> TestPage {
+pub(super) fn broken(line: &str) -> TestPage {
     let mut page = TestPage::start("sandbox");
     act(&mut page, line);
     page
@@ -39,14 +33,14 @@ fn link_with(line: &str) -> String {
     Place::Run(Model::after(ActMsg::Line(line.into())).text()).to_string()
 }
 
-fn screen(page: &mut TestPage) -> String {
+pub(super) fn screen(page: &mut TestPage) -> String {
     page.rest();
     page.model.dismiss_notice();
     page.render().html
 }
 
 #[track_caller]
-fn check_reload(page: &mut TestPage) {
+pub(super) fn check_reload(page: &mut TestPage) {
     let before = screen(page);
     page.reload();
     assert_eq!(compare(&before, &screen(page)), Ok(()));
@@ -224,25 +218,6 @@ fn a_reload_during_a_wrong_answers_story_continues_to_the_verdict() {
 }
 
 #[test]
-fn a_reload_inside_a_what_if_inside_a_class_keeps_all_three() {
-    let mut page = TestPage::start("plan=replication");
-    page.send(PlanEditorMsg::Present(Entry::Step(2)));
-    for _ in 0..3 {
-        page.send(PresentMsg::Advance(TimeMsg::Forward));
-    }
-    let card = screen(&mut page);
-    for _ in 0..2 {
-        let offer = what_if_offers(&page.model).suggested.remove(0);
-        page.send(WhatIfMsg::Suppose(Box::new(offer)));
-        page.rest();
-    }
-    check_reload(&mut page);
-    assert!(page.model.activity.what_if().is_some());
-    page.send(PageMsg::Return);
-    assert_eq!(compare(&card, &screen(&mut page)), Ok(()));
-}
-
-#[test]
 fn a_reload_keeps_an_open_message_and_the_what_if_that_loses_it() {
     let mut page = TestPage::start("lesson=01-partition");
     page.send(PresentMsg::Toggle);
@@ -259,49 +234,6 @@ fn a_reload_keeps_an_open_message_and_the_what_if_that_loses_it() {
     page.send(ActMsg::Intercept(Action::Drop(id)));
     check_reload(&mut page);
     assert!(page.model.activity.what_if().is_some());
-}
-
-#[test]
-fn back_from_a_class_returns_to_the_plan_as_it_was_left() {
-    let mut page = TestPage::start("plan=replication");
-    page.send(PlanEditorMsg::Toggle(1));
-    let editor = screen(&mut page);
-    page.send(PlanEditorMsg::Present(Entry::Title(false)));
-    let title = screen(&mut page);
-    let plan = page.model.place();
-    assert!(page.back());
-    assert_eq!((page.model.place(), page.model.presentation.is_on), (plan, false));
-    assert_eq!(compare(&editor, &screen(&mut page)), Ok(()));
-    assert!(page.forward());
-    assert_eq!(compare(&title, &screen(&mut page)), Ok(()));
-}
-
-#[test]
-fn starting_a_class_again_adds_no_history_entry() {
-    let mut page = TestPage::start("plan=replication");
-    for _ in 0..3 {
-        page.send(PlanEditorMsg::Present(Entry::Title(false)));
-        page.send(PresentMsg::Toggle);
-    }
-    assert_eq!((page.back(), page.back()), (true, false));
-}
-
-#[test]
-fn a_class_explains_its_terms_before_and_after_a_reload() {
-    let mut page = TestPage::start("plan=replication");
-    page.send(PlanEditorMsg::Present(Entry::Step(2)));
-    assert!(page.model.activity.lesson().is_some_and(|lesson| !lesson.terms.is_empty()));
-    check_reload(&mut page);
-}
-
-#[test]
-fn back_does_not_bring_back_a_deleted_plan() {
-    let mut page = TestPage::start("plan=blank");
-    page.send(PlanEditorMsg::AddText);
-    assert_eq!(own_plans().len(), 1);
-    page.send(PlanEditorMsg::Reset);
-    assert!(page.back());
-    assert_eq!((&page.model.page, own_plans().len()), (&Some(Page::Teach), 0));
 }
 
 #[test]
@@ -360,26 +292,6 @@ fn a_reload_keeps_the_cursor_and_the_scene_in_a_labs_run() {
 }
 
 #[test]
-fn each_written_lesson_keeps_its_answers_until_it_is_rewritten() {
-    let first = include_str!("../../../../../tutorials/chapters/03-leader-dies/en.md");
-    let second = include_str!("../../../../../tutorials/chapters/04-isr/en.md");
-    let open = |page: &mut TestPage, text: &str| {
-        page.reopen(&Place::Run(text.to_owned()).to_string());
-        let cards = &page.model.activity.lesson().expect("a lesson").lesson.cards;
-        let question = cards.iter().position(|card| card.predict.is_some()).expect("a question");
-        page.send(LessonMsg::Card(question));
-        page.model.activity.lesson().expect("a lesson").progress().answer
-    };
-    let mut page = TestPage::start("learn");
-    for (text, answer) in [(first, 0), (second, 1)] {
-        assert_eq!(open(&mut page, text), None);
-        page.send(LessonMsg::Answer(answer));
-    }
-    assert_eq!([open(&mut page, first), open(&mut page, second)], [Some(0), Some(1)]);
-    assert_eq!(open(&mut page, &first.replace("heartbeat", "heart beat")), None);
-}
-
-#[test]
 fn a_reload_during_a_visit_to_an_earlier_moment_keeps_the_why_card() {
     let mut page = TestPage::start("sandbox");
     page.run_until("time >= 15s");
@@ -397,58 +309,6 @@ fn a_reload_during_a_visit_to_an_earlier_moment_keeps_the_why_card() {
     check_reload(&mut page);
     page.send(WhyMsg::Return);
     assert_eq!(page.model.position(), origin);
-}
-
-#[test]
-fn back_and_forward_keep_a_topic_that_has_been_typed() {
-    let mut page = TestPage::start("plan=replication");
-    page.send(PlanEditorMsg::TypeTopic("my orders?".into()));
-    page.send(PlanEditorMsg::Swap(1, 0));
-    assert!(page.back() && page.forward());
-    assert_eq!(page.screens.plan.topic_name(), "my orders?");
-}
-
-#[test]
-fn homework_names_the_step_at_which_its_lesson_continues() {
-    let task = Task::read("task 5\nitem lesson 01-partition\n").expect("a task");
-    let mut page = TestPage::start(&Place::Task(task.text()).to_string());
-    page.send(HomeworkMsg::Open(task.items[0].clone()));
-    page.send(LessonMsg::Answer(0));
-    page.send(TaskMsg::List);
-    let list = screen(&mut page);
-    page.send(HomeworkMsg::Open(task.items[0].clone()));
-    let step = page.model.activity.lesson().expect("a lesson").index + 1;
-    assert!(list.contains(&format!("continue with step {step}")));
-}
-
-#[test]
-fn back_returns_to_homework_that_was_left() {
-    let task = Task::read("task 5\nitem lesson 01-partition\n").expect("a task");
-    let mut page = TestPage::start(&Place::Task(task.text()).to_string());
-    let list = screen(&mut page);
-    page.send(TaskMsg::Leave);
-    assert!(page.back());
-    assert_eq!(compare(&list, &screen(&mut page)), Ok(()));
-}
-
-#[test]
-fn homework_says_that_its_points_omit_written_answers() {
-    for (question, has_note) in [("", false), ("? Why?\n", true)] {
-        let task = Task::read(&format!("task 5\nitem lesson 01-partition\n{question}")).expect("a task");
-        let mut page = TestPage::start(&Place::Task(task.text()).to_string());
-        assert_eq!(screen(&mut page).contains("do not include written answers"), has_note);
-    }
-}
-
-#[test]
-fn the_drafts_of_challenges_are_listed_for_a_run_without_actions() {
-    let mut page = TestPage::start("sandbox");
-    page.send(PageMsg::Open(Overlay::Make));
-    page.send(ChallengeDraftMsg::Title("Two copies".into()));
-    page.visit("lesson=01");
-    page.reopen("teach");
-    page.send(PageMsg::Open(Overlay::Make));
-    assert!(screen(&mut page).contains("Two copies"));
 }
 
 #[test]

@@ -9,6 +9,7 @@ mod cases;
 mod formats;
 mod properties;
 mod steps;
+mod teaching;
 
 use crate::view::screens::test_page::TestPage;
 use crate::{browser, storage};
