@@ -130,7 +130,9 @@ fn verdict(lab: &Lab, brief: &Brief, model: &Model, link: &Link) -> Vec<Html> {
         return vec![text("p", "", tr(lang, "lab.verdict.none"))];
     };
     let code = |rule: &str| text("code", "lab-code", rule);
-    let mut parts = vec![banner(lang, verdict, link)];
+    let mut parts =
+        Vec::from_iter((rule.trim() != lab.rule.trim()).then(|| note(tr(lang, "lab.verdict.outdated"))));
+    parts.push(banner(lang, verdict, link));
     if let Some(found) = &verdict.counterexample {
         parts.extend(refutation(lang, rule, found, link));
     } else if verdict.passed {

@@ -9,12 +9,14 @@ use crate::activities::what_if::{WhatIfMsg, what_if_offers};
 use crate::address::{Continuation, Page, Place};
 use crate::model::{Overlay, PageMsg, PresentMsg, TimeMsg};
 use crate::screens::challenge_draft::ChallengeDraftMsg;
+use crate::screens::drill::{DrillMsg, Reply};
 use crate::screens::homework::{FormMsg, HomeworkMsg};
 use crate::screens::lab::{LabMsg, Notebook};
 use crate::screens::plan::{Entry, PlanEditorMsg, own_plans};
 use crate::screens::whiteboard::{BoardMsg, Errand};
 use crate::view::screens::test_page::TestPage;
 use kraftscope_grading::Task;
+use kraftscope_tutorials::drill::Choice;
 
 #[test]
 fn a_reload_inside_a_what_if_inside_a_class_keeps_all_three() {
@@ -198,4 +200,28 @@ fn erasing_homework_keeps_a_lab_that_was_only_practised() {
     page.send(LabMsg::Check);
     page.send(HomeworkMsg::Form(FormMsg::Erase));
     assert_eq!(Notebook::load("vote").rule, None);
+}
+
+#[test]
+fn a_labs_result_says_that_the_rule_has_changed_since() {
+    let mut page = TestPage::start("lab=vote");
+    page.send(LabMsg::Edit("false".into(), None));
+    page.send(LabMsg::Check);
+    assert!(!screen(&mut page).contains("since this check"));
+    page.send(LabMsg::Edit("true".into(), None));
+    assert!(screen(&mut page).contains("since this check"));
+    check_reload(&mut page);
+}
+
+#[test]
+fn a_drill_of_the_homework_still_counts_after_the_browser_was_closed() {
+    let task = Task::read("task 5\nitem drill vote-1\n").expect("a task");
+    let mut page = TestPage::start(&Place::Task(task.text()).to_string());
+    page.send(HomeworkMsg::Open(task.items[0].clone()));
+    page.send(DrillMsg::Answer(Reply::Choice(Choice::No)));
+    page.send(DrillMsg::Next);
+    let question = screen(&mut page);
+    page.reopen("drill=vote-1");
+    assert_eq!(page.model.homework_item(), task.items.first());
+    assert_eq!(compare(&question, &screen(&mut page)), Ok(()));
 }
