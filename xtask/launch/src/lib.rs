@@ -30,8 +30,8 @@ pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 pub const PAGE_PACKAGES: [&str; 2] = ["kraftscope-web", "kraftscope-worker"];
 /// The profile of the published page.
 pub const WASM_RELEASE: &str = "wasm-release";
-/// Keeps functions that need much stack from being inlined into that page. A merged stack frame gives the same code other
-/// offsets in every function, which compresses badly. Stable Cargo has no flags for a single profile.
+/// Keeps functions that need much stack from being inlined into that page. In a merged stack frame, the same code has different
+/// offsets in each function, which compresses badly. Stable Cargo cannot set compiler flags per profile.
 const SMALL_FRAMES: &str = "target.wasm32-unknown-unknown.rustflags=['-Cllvm-args=-inline-max-stacksize=16']";
 
 /// Cargo's arguments to compile some of the page's binaries. They select both packages, so that the features of shared

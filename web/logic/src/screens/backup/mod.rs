@@ -197,7 +197,7 @@ fn compare(screens: &mut Screens, mut pieces: Work, cx: &mut Context<'_>) -> Sta
     let kind_of_included = |name: &str, text: &str| {
         Kind::find(name).filter(|kind| here.get(name).is_some_and(|own| (kind.includes)(own, text)))
     };
-    // A piece that adds nothing needs no decision, but the user is told unless it is an older version.
+    // A piece that adds nothing needs no decision. It is reported as left out, unless it is an older version.
     pieces
         .retain(|name, text| kind_of_included(name, text).is_none_or(|kind| (kind.lacks)(&here[name], text)));
     if here.contains_key(work::OPEN_HOMEWORK) {
