@@ -22,8 +22,12 @@ pub(super) fn maybe_arrive(model: &mut Model) -> Option<Next> {
     let rest = passed_rest(model)?;
     let beat = Rc::clone(&model.reel.shot()?.beat);
     model.reel.retract();
+    let lapse = lapse_before(model, &beat, rest);
     // A beat can collect retries for many seconds.
-    if beat.main().any(|part| part.at.event < rest.at.event) {
+    let has_earlier_facts = beat.main().any(|part| part.at.event < rest.at.event);
+    // A long wait is for its last timer, which may not have started by then.
+    let has_later_timer = lapse.countdown.is_some_and(|timer| timer.since > lapse.to.time);
+    if has_earlier_facts || (has_later_timer && is_worth_playing(model, &lapse)) {
         let stretch = Stretch { until: Some(rest.previous), ..model.stretch() };
         let next = model.context.stage.reel.next(
             &model.context.stage.session,
@@ -36,7 +40,6 @@ pub(super) fn maybe_arrive(model: &mut Model) -> Option<Next> {
             return Some(next);
         }
     }
-    let lapse = lapse_before(model, &beat, rest);
     if is_worth_playing(model, &lapse) {
         if let Some((.., stretch)) = &mut model.reel.last_search {
             stretch.until = Some(lapse.to);
