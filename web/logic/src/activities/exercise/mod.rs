@@ -48,6 +48,8 @@ pub enum ExerciseMsg {
     Applications(Vec<(NodeId, String)>),
     /// Mark the things with these names while the moment is shown.
     Causes(Vec<String>),
+    /// Take a link's rule out of the address, because the user has written another.
+    DropRule,
     /// Create a link to the open lab with this rule.
     Share(String),
     /// Make the recording the user's own run.
@@ -109,14 +111,6 @@ impl ExerciseState {
         matches!(self.place, Place::Drill(..))
     }
 
-    /// The place without a link's rule, which must not replace the user's later edits after a reload.
-    pub fn address(&self) -> Place {
-        match &self.place {
-            Place::Lab(name, _) => Place::Lab(name.clone(), None),
-            place => place.clone(),
-        }
-    }
-
     fn update(&mut self, cx: &mut Context, msg: ExerciseMsg) {
         match msg {
             ExerciseMsg::Open(_) => return cx.request_effects(|model| msg.apply(model)),
@@ -139,8 +133,13 @@ impl ExerciseState {
             ExerciseMsg::Arrived(moment) => self.moment = Some(moment),
             ExerciseMsg::Applications(names) => self.applications = names,
             ExerciseMsg::Causes(names) => self.causes = names,
+            ExerciseMsg::DropRule => {
+                if let Place::Lab(_, rule) = &mut self.place {
+                    *rule = None;
+                }
+            }
             ExerciseMsg::Share(rule) => {
-                if let Place::Lab(name, _) = self.address() {
+                if let Place::Lab(name, _) = self.place.clone() {
                     return cx.request_effects(|model| model.link_to(Place::Lab(name, Some(rule))));
                 }
             }
@@ -150,8 +149,7 @@ impl ExerciseState {
     }
 
     fn replace_recording(&mut self, cx: &mut Context, session: Session, covered: bool) {
-        // By now the screen has taken a link's rule.
-        *self = ExerciseState::new(self.address(), covered);
+        *self = ExerciseState::new(self.place.clone(), covered);
         cx.session = session;
         cx.excursion = None;
         cx.beside = None;
@@ -245,11 +243,11 @@ impl Activity for ExerciseState {
     }
 
     fn place(&self, _: &Model) -> Option<Place> {
-        Some(self.address())
+        Some(self.place.clone())
     }
 
     fn save(&self, model: &Model) -> SavedActivity {
-        let link = self.address().to_string();
+        let link = self.place.to_string();
         let is_practice = model.coursework.is_practice_round;
         SavedActivity::of(KIND, &SavedExercise { link, shows_run: !self.covered, is_practice })
     }
@@ -443,8 +441,10 @@ mod tests {
     }
 
     #[test]
-    fn a_rule_is_in_a_shared_link_but_not_in_the_address() {
+    fn a_rule_is_in_a_shared_link_and_leaves_the_address_when_it_is_edited() {
         let mut model = lab();
+        assert_eq!(model.place(), Some(Place::Lab("isr".into(), Some("true".into()))));
+        model.send(ExerciseMsg::DropRule);
         assert_eq!(model.place(), Some(Place::Lab("isr".into(), None)));
         let effects = model.update(ExerciseMsg::Share("false".into()).into());
         let [Effect::Link(address)] = &*effects else { panic!("a link") };

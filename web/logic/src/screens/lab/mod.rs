@@ -87,22 +87,22 @@ pub struct Lab {
 
 pub(super) fn sync(open: &mut Option<Lab>, cx: &mut Context<'_>) {
     let wanted = cx.model.activity.exercise().and_then(|exercise| match &exercise.place {
-        Place::Lab(name, rule) => Some((name, rule, exercise.covered)),
+        Place::Lab(name, _) => Some((name, exercise.covered)),
         _ => None,
     });
     let lang = cx.model.lang;
     match (open.as_mut(), wanted) {
         (None, None) => {}
-        (Some(lab), Some((name, rule, is_covered))) if lab.name == *name && lab.lang == lang => {
+        (Some(lab), Some((name, is_covered))) if lab.name == *name && lab.lang == lang => {
             if is_covered && lab.brief().is_some() {
-                rule.clone().inspect(|rule| lab.use_rule(rule, cx));
+                lab.load_rule(cx);
                 lab.reveal(cx);
                 lab.panel.store_of(&lab.name);
             }
         }
         (_, wanted) => {
             let is_first = open.is_none();
-            *open = wanted.map(|(name, _, is_covered)| Lab {
+            *open = wanted.map(|(name, is_covered)| Lab {
                 name: name.clone(),
                 lang,
                 panel: Panel::load_of(name),
@@ -153,7 +153,10 @@ impl Lab {
             }
             LabMsg::Underline(..) => {}
             LabMsg::Use(rule) => {
-                self.use_rule(&rule, cx);
+                let used = rule.clone();
+                self.write(move |notebook| notebook.replace_rule(&used));
+                self.set_own_rule(rule, cx);
+                self.update(LabMsg::Dismiss, cx);
                 cx.focus(FIELD);
             }
             LabMsg::Check => {
@@ -182,7 +185,7 @@ impl Lab {
         let known = self.rule.clone();
         let edited = rule.clone();
         self.write(move |notebook| notebook.edit(&known, &edited));
-        self.set_rule(rule, cx);
+        self.set_own_rule(rule, cx);
         let before = caret.and_then(|caret| self.rule.get(..caret)).unwrap_or_default();
         let word = last_word(before);
         if (!word.is_empty() || before.ends_with('.')) && !word.starts_with(|it: char| it.is_ascii_digit()) {
@@ -225,12 +228,8 @@ impl Lab {
 
     fn open(&mut self, brief: Box<Brief>, cx: &mut Context<'_>) {
         self.notebook = Notebook::load(&self.name);
-        self.set_rule(self.notebook.rule.clone().unwrap_or_else(|| brief.start.clone()), cx);
         self.brief = Some(Ok(brief));
-        if let Some(Place::Lab(_, Some(rule))) = cx.model.activity.exercise().map(|it| it.place.clone()) {
-            self.panel = Panel::default();
-            self.use_rule(&rule, cx);
-        }
+        self.load_rule(cx);
         self.check_again(cx);
         if self.is_restoring {
             self.stored_stage = cx.model.take_awaited_stage();
@@ -239,6 +238,16 @@ impl Lab {
             self.reveal(cx);
         }
         cx.focus(HEADING);
+    }
+
+    /// Fills the editor. A link's rule stays in the address and leaves the user's own in the notebook, for Back.
+    fn load_rule(&mut self, cx: &mut Context<'_>) {
+        let linked = linked_rule(cx);
+        if linked.is_some() && linked != self.notebook.rule {
+            self.write(Notebook::list_rule);
+        }
+        let start = self.brief().map(|brief| brief.start.clone());
+        self.set_rule(linked.or_else(|| self.notebook.rule.clone()).or(start).unwrap_or_default(), cx);
     }
 
     /// Brings back the panel's verdict, or else the verdict on the rule in the editor if that was checked last.
@@ -273,11 +282,11 @@ impl Lab {
         self.is_stale = true;
     }
 
-    fn use_rule(&mut self, rule: &str, cx: &mut Context<'_>) {
-        let used = rule.to_owned();
-        self.write(move |notebook| notebook.replace_rule(&used));
-        self.set_rule(rule.to_owned(), cx);
-        self.update(LabMsg::Dismiss, cx);
+    fn set_own_rule(&mut self, rule: String, cx: &mut Context<'_>) {
+        if linked_rule(cx).is_some() {
+            cx.send(ExerciseMsg::DropRule);
+        }
+        self.set_rule(rule, cx);
     }
 
     /// The identifier that the suggestions continue.
@@ -389,6 +398,14 @@ impl Lab {
         if point != Point::Call {
             cx.run(Command::Scroll("main", false));
         }
+    }
+}
+
+/// The rule in the open lab's address.
+fn linked_rule(cx: &Context<'_>) -> Option<String> {
+    match &cx.model.activity.exercise()?.place {
+        Place::Lab(_, rule) => rule.clone(),
+        _ => None,
     }
 }
 

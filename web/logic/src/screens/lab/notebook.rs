@@ -107,6 +107,14 @@ impl Notebook {
         }
     }
 
+    /// Lists the rule as an attempt, where it can be found while the editor shows another.
+    pub(super) fn list_rule(&mut self) {
+        if let Some(rule) = self.rule.take() {
+            self.keep_draft(&rule);
+            self.rule = Some(rule);
+        }
+    }
+
     pub(super) fn has_attempt(&self, rule: &str) -> bool {
         self.attempts.iter().any(|attempt| attempt.rule == rule)
     }
