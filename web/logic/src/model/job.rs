@@ -292,7 +292,7 @@ impl Context {
     /// Warns that the run which has just loaded may have been cut off. Any other warning stays.
     fn report_missing_checksum(&mut self, text: &str) {
         if lacks_checksum(text)
-            && self.notice.as_ref().is_some_and(|notice| notice.key == self.loaded_notice().key)
+            && self.notice.as_ref().is_some_and(|notice| notice.key.starts_with("notice.loaded"))
         {
             self.notify(Notice::good("notice.no-checksum", Vec::new()).with_way_back());
         }

@@ -76,6 +76,13 @@ impl Model {
         self.shelf.kept.runs.iter().rev().filter(|run| !own.contains(run)).collect()
     }
 
+    /// Reports that a run has been loaded, and where the user finds the one that they had built.
+    pub(in crate::model) fn loaded_notice(&self) -> Notice {
+        let own = self.shelf.tab.own.as_ref().filter(|own| self.is_borrowed && own.is_work());
+        let is_kept = own.is_some_and(|own| !self.save_own_stage().contains(own));
+        Notice::good(if is_kept { "notice.loaded.kept" } else { "notice.loaded" }, Vec::new())
+    }
+
     pub(in crate::model) fn show_previous_run(&mut self) {
         if let Some(previous) = self.shelf.tab.previous.clone() {
             self.show_stored_run(previous);
@@ -140,12 +147,6 @@ impl Context {
     pub(in crate::model) fn borrow_run(&mut self) {
         self.is_borrowed = true;
         self.run_id = self.shelf.new_run_id();
-    }
-
-    /// Reports that a run has been loaded, and where the user finds the one that they had built.
-    pub(in crate::model) fn loaded_notice(&self) -> Notice {
-        let is_kept = self.is_borrowed && self.shelf.tab.own.as_ref().is_some_and(SavedStage::is_work);
-        Notice::good(if is_kept { "notice.loaded.kept" } else { "notice.loaded" }, Vec::new())
     }
 
     /// Whether there is a previous run.

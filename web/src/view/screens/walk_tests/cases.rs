@@ -322,6 +322,14 @@ fn a_link_says_where_the_users_run_is_kept_and_search_finds_it() {
 }
 
 #[test]
+fn loading_the_users_own_run_does_not_say_that_it_is_kept_elsewhere() {
+    let mut page = broken("crash broker-2");
+    page.send(RunMsg::Load(page.model.text()));
+    assert!(page.model.earlier_runs().is_empty());
+    assert_eq!(page.model.notice().map(|notice| notice.key), Some("notice.loaded"));
+}
+
+#[test]
 fn acting_in_the_middle_of_a_restored_beat_leaves_no_branch() {
     let mut page = TestPage::start("sandbox");
     page.send(RunMsg::Load("topic orders partitions 1 replicas 3\nproducer topics orders interval 400ms\n----\nuntil acked >= 1\n".into()));
