@@ -10,7 +10,6 @@ use crate::model::activity::{Attempt, OpenActivity};
 use crate::model::coursework::glossary_file;
 use crate::model::opening::OpenError;
 use crate::model::saved::{SavedStage, place_of};
-use crate::model::shelf::Change;
 use crate::model::{ActivityMsg, Model, Msg};
 use kraftscope_core::history::History;
 use kraftscope_messages::demonstration::Moment;
@@ -133,32 +132,19 @@ fn with_results(progress: &Progress, newer: &Progress) -> Progress {
     }
 }
 
-/// The answers to a lesson that a user has written, which has no record of its own. They are kept by its title, so that
-/// an author's many versions take the room of one.
+/// The answers to a lesson that a user has written, which has no record of its own. They are kept by its text.
 pub(super) fn written_attempt(state: &LessonState, model: &Model) -> Option<Attempt> {
     // Homework stores its own answers.
-    if state.own.is_none() || model.homework_item().is_some() {
-        return None;
-    }
+    let text = state.own.as_deref().filter(|_| model.homework_item().is_none())?;
     let results = state.cards.iter().filter(|card| card.answer.is_some() || card.solved).count();
-    Attempt::at(&format!("written {}", Attempt::name_of_text(&state.lesson.title)), results as u32, model)
+    Attempt::at(&format!("written {}", Attempt::name_of_text(text)), results as u32, model)
 }
 
-/// Gives a written lesson the answers that were kept for the same text. The answers to another version do not apply.
-pub(super) fn recall_written(state: &mut LessonState, model: &mut Model) {
-    let Some(Attempt { key, .. }) = written_attempt(state, model) else { return };
-    let Some(frame) = model.shelf.attempt(&key) else { return };
-    match frame.activity.state::<SavedLesson>().filter(|saved| saved.own.as_deref() == state.own.as_deref()) {
-        Some(saved) => saved.apply(state, model),
-        None => model.shelf.change(Change::ForgetAttempt(key)),
-    }
-}
-
-/// Discards the kept answers to the open written lesson.
-pub(crate) fn forget_written(model: &mut Model) {
-    let attempt = model.activity.lesson().and_then(|state| written_attempt(state, model));
-    if let Some(Attempt { key, .. }) = attempt.filter(|attempt| model.shelf.attempt(&attempt.key).is_some()) {
-        model.shelf.change(Change::ForgetAttempt(key));
+/// Gives a written lesson the answers that were kept for it.
+pub(super) fn recall_written(state: &mut LessonState, model: &Model) {
+    let frame = written_attempt(state, model).and_then(|attempt| model.shelf.attempt(&attempt.key));
+    if let Some(saved) = frame.and_then(|frame| frame.activity.state::<SavedLesson>()) {
+        saved.apply(state, model);
     }
 }
 

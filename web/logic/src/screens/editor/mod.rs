@@ -216,8 +216,11 @@ impl Editor {
 
     fn play(&mut self, text: &str, cx: &mut Context<'_>) {
         cx.model.dismiss_notice();
-        // The author may want to try the other answers.
-        lesson::saved::forget_written(cx.model);
+        // The author may want to try the other answers, and has no use for those to the previous version.
+        let open = lesson::lesson_text(cx.model).map(|open| fingerprint(&open));
+        if open.is_some_and(|open| open == self.panel.previewed || open == fingerprint(text)) {
+            cx.model.forget_attempt();
+        }
         cx.send(OpenMsg::Text(text.to_owned()));
         self.show_error(text, cx);
     }

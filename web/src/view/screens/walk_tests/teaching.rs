@@ -81,7 +81,7 @@ fn back_does_not_bring_back_a_deleted_plan() {
 }
 
 #[test]
-fn each_written_lesson_keeps_its_answers_until_it_is_rewritten() {
+fn each_written_lesson_keeps_its_answers_even_if_another_has_its_title() {
     let first = include_str!("../../../../../tutorials/chapters/03-leader-dies/en.md");
     let second = include_str!("../../../../../tutorials/chapters/04-isr/en.md");
     let open = |page: &mut TestPage, text: &str| {
@@ -98,6 +98,8 @@ fn each_written_lesson_keeps_its_answers_until_it_is_rewritten() {
     }
     assert_eq!([open(&mut page, first), open(&mut page, second)], [Some(0), Some(1)]);
     assert_eq!(open(&mut page, &first.replace("heartbeat", "heart beat")), None);
+    page.send(LessonMsg::Answer(1));
+    assert_eq!(open(&mut page, first), Some(0));
 }
 
 #[test]
@@ -224,4 +226,19 @@ fn a_drill_of_the_homework_still_counts_after_the_browser_was_closed() {
     page.reopen("drill=vote-1");
     assert_eq!(page.model.homework_item(), task.items.first());
     assert_eq!(compare(&question, &screen(&mut page)), Ok(()));
+}
+
+#[test]
+fn back_from_a_link_with_a_rule_shows_the_users_own_rule() {
+    let rule = |page: &TestPage| page.screens.lab.as_ref().expect("a lab").rule.clone();
+    let mut page = TestPage::start("lab=high-watermark");
+    page.send(LabMsg::Edit("1 + 1".into(), None));
+    page.visit(&Place::Lab("high-watermark".into(), Some("0".into())).to_string());
+    check_reload(&mut page);
+    assert_eq!(rule(&page), "0");
+    assert!(page.back() && rule(&page) == "1 + 1");
+    assert!(page.forward() && rule(&page) == "0");
+    page.send(LabMsg::Edit("0 + 2".into(), None));
+    check_reload(&mut page);
+    assert_eq!(rule(&page), "0 + 2");
 }
