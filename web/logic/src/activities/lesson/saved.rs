@@ -135,7 +135,10 @@ fn with_results(progress: &Progress, newer: &Progress) -> Progress {
 /// The answers to a lesson that a user has written, which has no record of its own. They are kept by its text.
 pub(super) fn written_attempt(state: &LessonState, model: &Model) -> Option<Attempt> {
     // Homework stores its own answers.
-    let text = state.own.as_deref().filter(|_| model.homework_item().is_none())?;
+    if model.homework_item().is_some() {
+        return None;
+    }
+    let text = state.own.as_deref()?;
     let results = state.cards.iter().filter(|card| card.answer.is_some() || card.solved).count();
     Attempt::at(&format!("written {}", Attempt::name_of_text(text)), results as u32, model)
 }
