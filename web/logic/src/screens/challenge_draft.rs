@@ -53,6 +53,11 @@ impl ChallengeDraft {
         draft
     }
 
+    /// Whether the draft has goals that this run does not reach.
+    pub fn has_goals_of_another_run(&self) -> bool {
+        Draft::read(self.dialog.0.text()).goals != self.draft().goals
+    }
+
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         if cx.model.overlay != Some(Overlay::Make) {
             self.reached = None;

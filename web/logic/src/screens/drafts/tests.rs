@@ -65,6 +65,7 @@ fn a_goal_of_another_run_is_not_set_unseen() {
     let mut page = TestPage::open("sandbox");
     page.send(PageMsg::Open(Overlay::Make));
     assert_eq!(page.screens.challenge_draft.draft().goals, [""; 0]);
+    assert!(page.screens.challenge_draft.has_goals_of_another_run());
 }
 
 #[test]

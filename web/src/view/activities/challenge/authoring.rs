@@ -59,6 +59,9 @@ fn form(state: &ChallengeDraft, reached: &[String], model: &Model, link: &Link) 
         <div class="group">
             { chooser.view() }
             { advice(reached, lang) }
+            if state.has_goals_of_another_run() {
+                <p class="note" data-testid="make-other-run">{ tr(lang, "make.other-run") }</p>
+            }
             <ul class="challenge-goals">{ for reached.iter().map(choice) }</ul>
             <input class="field wide-field" data-testid="make-title" placeholder={tr(lang, "make.title-field")} aria-label={tr(lang, "make.title-field")}
                 value={draft.title.clone()} oninput={link.on_input(ChallengeDraftMsg::Title)} />
