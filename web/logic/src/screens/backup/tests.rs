@@ -47,6 +47,15 @@ pub(super) fn file_with(pieces: &[(&str, &str)]) -> String {
 }
 
 #[test]
+fn a_run_whose_only_action_was_undone_counts_as_work() {
+    let mut page = TestPage::open("sandbox");
+    assert!(!work_of(&page).contains_key(work::RUN));
+    page.send(ActMsg::Line("crash broker-2".into()));
+    page.send(ActMsg::Undo);
+    assert!(work_of(&page).contains_key(work::RUN));
+}
+
+#[test]
 fn a_students_work_moves_to_another_browser() {
     let mut page = TestPage::open("sandbox");
     page.send(ActMsg::Line("crash broker-2".into()));

@@ -102,7 +102,8 @@ fn own_runs(model: &Model) -> Vec<String> {
     if !model.is_untouched_welcome() {
         runs.push(model.own_stage().text());
     }
-    runs.retain(|text| !is_default_run(text));
+    // An action that was undone is still the user's work, in another branch.
+    runs.retain(|text| !is_default_run(text) || model.own_stage().session.has_actions_elsewhere());
     compare::latest_text(model).into_iter().chain(runs).collect()
 }
 
