@@ -8,16 +8,16 @@ use crate::parts::handles::Handles;
 use crate::parts::landmarks::Landmarks;
 use crate::picture::blend::MOVE;
 use crate::picture::layout::{radius, space};
-use crate::picture::place::Place;
+use crate::picture::place::{Place, Replica};
 use crate::picture::timing::{ease, within};
-use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
+use crate::picture::{Form, Hit, Item, Layer, Paint, Picture, Shape};
 use crate::script::{Phase, Schedule};
 
 /// The part of a beat in which ballots are counted.
 const COUNT: (f64, f64) = (0.88, 1.0);
 /// The part of a beat that a message's label takes to appear.
 const APPEAR: f64 = 0.1;
-/// The part of its move in which a lane is lifted, and in which it is put down.
+/// The part of its move in which a card is lifted, and in which it is put down.
 const LIFTING: f64 = 0.12;
 /// The part of a folded step in which the picture catches up with the beats that it skips.
 const CATCH_UP: (f64, f64) = (0.0, 0.28);
@@ -42,6 +42,9 @@ impl Animation {
             _ if changed > 0.0 => self.start.towards(&self.end, changed),
             _ => self.first.towards(&self.start, ease(within(progress, SCROLL))),
         };
+        if changed > 0.0 {
+            self.move_targets(&mut picture, moved);
+        }
         for crowning in &self.crownings {
             crowning.apply(&mut picture, changed);
         }
@@ -63,7 +66,8 @@ impl Animation {
         picture.items.extend(self.warnings.iter().map(|mark| mark.item.clone().faded(warned)));
         for mark in &self.marks {
             let item = self.follow(&mark.item, mark.place, moved);
-            picture.items.push(item.faded(self.opacity(Phase::Result, progress)));
+            let arrived = if self.slides(mark.place) { within(changed, (MOVE.1, 1.0)) } else { 1.0 };
+            picture.items.push(item.faded(arrived * self.opacity(Phase::Result, progress)));
         }
         for label in &self.labels {
             let opacity = match (label.place, label.phase, label.until) {
@@ -85,7 +89,10 @@ impl Animation {
             if let Some(place) = label.place {
                 picture.vacate_slot(place, area, opacity);
             }
-            picture.items.push(item.faded(within(opacity, (0.5, 1.0))));
+            // On a phone, a broker's slot lies across the gutters. Its label gives way to a token there.
+            let is_crossed =
+                label.place.is_some() && tokens.iter().any(|token| token.grow(-1.0).overlaps(&area));
+            picture.items.push(item.faded(if is_crossed { 0.0 } else { within(opacity, (0.5, 1.0)) }));
             if let Some(id) = label.arrow
                 && opacity > 0.5
             {
@@ -126,14 +133,36 @@ impl Animation {
         }
     }
 
-    /// An item at the position that its place has reached.
-    fn follow(&self, item: &Item, place: Place, moved: f64) -> Item {
-        let offset =
-            self.moves.iter().find(|entry| entry.0 == place).map(|entry| entry.1).unwrap_or_default();
-        Item { shift: offset.towards(Point::default(), moved), ..item.clone() }
+    /// How far a place still is from its final position.
+    fn shift(&self, place: Place, moved: f64) -> Point {
+        let offset = self.moves.iter().find(|entry| entry.0 == place).map(|entry| entry.1);
+        offset.unwrap_or_default().towards(Point::default(), moved)
     }
 
-    /// Raises the lane that changes its place above the lanes that it passes, on a ground that hides their names.
+    /// An item at the position that its place has reached.
+    fn follow(&self, item: &Item, place: Place, moved: f64) -> Item {
+        Item { shift: self.shift(place, moved), ..item.clone() }
+    }
+
+    /// Whether a place is a replica that moves sideways. Its shelf then changes its width too.
+    fn slides(&self, place: Place) -> bool {
+        matches!(place, Place::Replica(_)) && self.shift(place, 0.0).x.abs() > 1.0
+    }
+
+    /// Keeps each replica clickable where it is drawn, while the rows make room for the ring.
+    fn move_targets(&self, picture: &mut Picture, moved: f64) {
+        for target in &mut picture.targets {
+            if let Hit::Replica(partition, broker) = target.hit
+                && self.slides(Replica { partition, broker }.into())
+                && let Some(initial) = self.start.targets.iter().find(|initial| initial.hit == target.hit)
+            {
+                let corner = |side| initial.area.at(side, side).towards(target.area.at(side, side), moved);
+                target.area = Rect::spanning(corner(0.0), corner(1.0));
+            }
+        }
+    }
+
+    /// Raises the card that changes its place above the cards that it passes, on a ground that hides their names.
     fn lift(&self, picture: &mut Picture, moved: f64) {
         let Some(node) = self.lifted else { return };
         let own = picture.painted().into_iter().filter(|item| item.owner == Some(node));

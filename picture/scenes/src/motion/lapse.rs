@@ -1,7 +1,6 @@
 //! The frames of a beat in which only time passes: the countdown and the routine traffic.
 
 use super::words::{LitWire, WireLabels};
-use crate::Stage;
 use crate::arrow::{Arrow, ArrowId};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
@@ -48,11 +47,11 @@ pub(crate) struct Stream {
 
 impl Stream {
     /// Adds its button, which holds still where its messages start. A leader's heartbeats differ only in their ends.
-    pub(crate) fn add_button(&self, stage: &Stage<'_>, handles: &mut Handles) {
-        let is_fanned = stage.is_raft_group() && self.first.is_raft_heartbeat();
+    pub(crate) fn add_button(&self, canvas: &Canvas<'_>, handles: &mut Handles) {
+        let is_fanned = canvas.is_raft_group() && self.first.is_raft_heartbeat();
         let along = if is_fanned { resting_point(self.route) } else { self.route.entry };
         handles.sign(self.id, self.route.path.at(along));
-        handles.name(self.id, &handles::name(stage, &Arrow::of_pulse(self.first)));
+        handles.name(self.id, &handles::name(canvas.stage, &Arrow::of_pulse(self.first)));
     }
 
     /// How far along its way a message is, if one is travelling. The last frame shows one at its sender.
@@ -99,7 +98,7 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
             continue;
         }
         let (icon, tone) = look(pulse);
-        stream.add_button(canvas.stage, &mut handles);
+        stream.add_button(canvas, &mut handles);
         let mut reach = exit - entry;
         if pulse.cargo == Cargo::Blocked {
             let cross = links::fault_point(canvas, stream.route, [pulse.from, pulse.to]);
@@ -247,7 +246,7 @@ fn callout(canvas: &Canvas<'_>, pulse: Pulse) -> Option<Callout> {
 /// The label of a follower that receives its leader's heartbeats.
 fn restart_callout(canvas: &Canvas<'_>, pulse: Pulse) -> Option<Callout> {
     let is_known = canvas.belief.as_ref().is_none_or(|belief| belief.node == pulse.to);
-    (is_known && canvas.stage.is_raft_group() && pulse.is_raft_heartbeat())
+    (is_known && canvas.is_raft_group() && pulse.is_raft_heartbeat())
         .then(|| Callout::new(pulse.to, canvas.stage.text("raft.restarts"), Paint::Blue).outlined())
 }
 
@@ -321,7 +320,9 @@ fn restart(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
 /// The route of a routine message in a close-up, if the scene shows it.
 fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
     let is_misplaced = pulse.cargo == Cargo::Records && !canvas.conventions.shows_routine_records;
-    if is_misplaced || !canvas.stage.shows_pulse(pulse) {
+    // The rings of a Raft group's rows are election timers, and a session decides nothing there.
+    let is_beside_point = canvas.is_raft_group() && pulse.to.kind() == NodeKind::Controller;
+    if is_misplaced || is_beside_point || !canvas.stage.shows_pulse(pulse) {
         return None;
     }
     let route = canvas.route(trip_of(pulse))?;

@@ -58,7 +58,7 @@ pub struct Animation {
     labels: Vec<Label>,
     /// The places that move, each with the offset from its final to its initial position.
     moves: Vec<(Place, Point)>,
-    /// The process that passes over the others, if they change their order.
+    /// The card that passes over others, if they change their order.
     lifted: Option<NodeId>,
     texts: Vec<String>,
     /// What a screen reader calls each message of the script.
@@ -127,7 +127,7 @@ impl Animation {
             marks: highlights::draw(&end, &script.highlights, "mark"),
             warnings: highlights::draw(&start, &script.warnings, "warning"),
             labels,
-            lifted: lifted(&moves),
+            lifted: lifted(&end, &moves),
             moves,
             texts,
             message_names: script
@@ -237,37 +237,36 @@ fn landmarks(end: &Canvas<'_>, beat: &Beat, script: &Script, labels: &[Label]) -
     landmarks
 }
 
+/// The places that move: those with a slot, and then the others.
 fn moves(start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<(Place, Point)> {
-    let mut moves = Vec::new();
-    for slot in &end.slots {
-        let Some(initial) = start.slots.iter().find(|initial| initial.place == slot.place) else { continue };
-        let offset = Point::new(initial.area.x - slot.area.x, initial.area.y - slot.area.y);
-        if offset.distance(Point::default()) > 1.0 {
-            moves.push((slot.place, offset));
-            // Its records move with it.
-            let replicas = end.cells.iter().map(|cell| Place::Replica(cell.replica));
-            moves.extend(
-                replicas
-                    .filter(|replica| replica.parent() == Some(slot.place))
-                    .take(1)
-                    .map(|replica| (replica, offset)),
-            );
-        }
-    }
-    if moves.is_empty() && end.conventions.has_crowds {
-        // Processes that are too small for slots still change places when the network splits.
-        for anchor in end.anchors.iter().filter(|anchor| matches!(anchor.place, Place::Node(_))) {
-            let Some(initial) = start.find(anchor.place) else { continue };
-            let offset = Point::new(initial.area.x - anchor.area.x, initial.area.y - anchor.area.y);
-            if offset.x.abs() > anchor.area.w {
-                moves.push((anchor.place, offset));
-            }
-        }
-    }
-    moves
+    let offset = |from: Point, to: Point| (from.distance(to) > 1.0).then(|| from.by(-to.x, -to.y));
+    let slots = end.slots.iter().filter_map(|slot| {
+        let initial = start.slots.iter().find(|initial| initial.place == slot.place)?;
+        Some((slot.place, offset(initial.area.at(0.0, 0.0), slot.area.at(0.0, 0.0))?))
+    });
+    // Both lists are in the same order, unless the layout has changed too much for anything to slide.
+    let pairs =
+        start.anchors.iter().zip(&end.anchors).filter(|(initial, anchor)| initial.place == anchor.place);
+    let others = pairs.filter_map(|(initial, anchor)| {
+        let side = if matches!(anchor.place, Place::Replica(_)) { 0.0 } else { 0.5 };
+        Some((anchor.place, offset(initial.area.at(side, 0.5), anchor.area.at(side, 0.5))?))
+    });
+    slots.chain(others).collect()
 }
 
-/// The process that moves farthest.
-fn lifted(moves: &[(Place, Point)]) -> Option<NodeId> {
-    moves.iter().max_by_key(|(_, offset)| offset.y.abs() as u64)?.0.node()
+/// The process that moves farthest, if two change their order.
+fn lifted(end: &Canvas<'_>, moves: &[(Place, Point)]) -> Option<NodeId> {
+    let shift = |place| moves.iter().find(|entry| entry.0 == place).map_or(Point::default(), |entry| entry.1);
+    let passes = |place: Place, offset: Point| {
+        let Some(own) = end.slots.iter().find(|slot| slot.place == place) else { return false };
+        let mut others =
+            end.slots.iter().filter(|other| other.place != place && other.place.node().is_some());
+        others.any(|other| {
+            let gap = own.area.y - other.area.y;
+            (own.area.x - other.area.x).abs() < own.area.w
+                && gap * (gap + offset.y - shift(other.place).y) < 0.0
+        })
+    };
+    let passing = moves.iter().filter(|(place, offset)| passes(*place, *offset));
+    passing.max_by_key(|(_, offset)| offset.y.abs() as u64)?.0.node()
 }

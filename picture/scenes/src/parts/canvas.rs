@@ -15,8 +15,9 @@ use crate::script::{self, Answer, Script, Trip};
 use crate::state::insight::Insight;
 use crate::state::machine::Machine;
 use crate::{Palette, Stage};
-use kraftscope_core::beats::Beat;
+use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
+use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{CellView, ClusterView, ConsumerView, Health, ReplicaView};
 use kraftscope_core::world::limits::Limit;
@@ -29,8 +30,6 @@ use std::sync::Arc;
 pub const NARROW_BELOW: f64 = 640.0;
 /// The width in CSS pixels from which a close-up has room for everything side by side.
 pub const WIDE: f64 = 1020.0;
-/// Below this height in CSS pixels, a pane leaves out the controller and the consumers.
-const BARE_BELOW: f64 = 420.0;
 
 /// What a scene draws.
 #[derive(Clone, Copy, Debug)]
@@ -38,6 +37,8 @@ pub(crate) struct Scene<'a, 'v> {
     pub(crate) stage: &'a Stage<'a>,
     pub(crate) conventions: Conventions,
     pub(crate) view: &'v ClusterView,
+    /// The partition that it is about. The Cluster scene has one if it draws its only partition as a close-up.
+    pub(crate) partition: Option<TopicPartition>,
     pub(crate) machines: &'v [Machine],
     /// What the Metadata scene shows.
     pub(crate) metadata: Option<&'v std::sync::Arc<crate::state::metadata::Metadata>>,
@@ -64,11 +65,6 @@ impl<'v> Scene<'_, 'v> {
         Viewport::of(self.stage).is_narrow
     }
 
-    /// Whether the scene is in a pane that has room for the replicas and the producers only.
-    pub(crate) fn is_bare(&self) -> bool {
-        self.stage.viewer.is_pane && self.is_narrow() && self.stage.room.1 < BARE_BELOW
-    }
-
     pub(crate) fn shows(&self, sign: Sign) -> bool {
         let is_absent = matches!(sign, Sign::Sessions | Sign::Controller) && self.is_raft_group();
         !is_absent && !self.stage.hidden.contains(&sign)
@@ -76,7 +72,7 @@ impl<'v> Scene<'_, 'v> {
 
     /// Whether it has election timers instead of a controller and sessions. A controller's point of view has only those.
     pub(crate) fn is_raft_group(&self) -> bool {
-        self.stage.is_raft_group()
+        is_raft_group(self.stage, self.partition)
             && self.belief.is_none_or(|belief| belief.node.kind() != NodeKind::Controller)
     }
 
@@ -145,6 +141,12 @@ impl<'v> Scene<'_, 'v> {
     }
 }
 
+/// Whether a scene that is about this partition shows its Raft group.
+fn is_raft_group(stage: &Stage<'_>, partition: Option<TopicPartition>) -> bool {
+    let is_close_up = stage.subject == Subject::Cluster && partition.is_some();
+    stage.is_raft_group() || (is_close_up && stage.words.mode.replication() == ReplicationPlane::Raft)
+}
+
 /// Where something is drawn. A place can have several anchors, and a highlight lights them all.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Anchor {
@@ -170,6 +172,8 @@ pub(crate) struct CanvasOf<S> {
     pub(crate) conventions: Conventions,
     /// The point of view, unless the scene shows everything.
     pub(crate) belief: Option<Arc<Belief>>,
+    /// The partition that the scene is about.
+    pub(crate) partition: Option<TopicPartition>,
     pub(crate) picture: Picture,
     /// The part that the scene fills.
     pub(crate) area: Rect,
@@ -226,6 +230,7 @@ impl<S> CanvasOf<S> {
             stage,
             conventions: self.conventions,
             belief: self.belief,
+            partition: self.partition,
             picture: self.picture,
             area: self.area,
             narrow: self.narrow,
@@ -285,6 +290,7 @@ impl<'a> Canvas<'a> {
             stage: scene.stage,
             conventions: scene.conventions,
             belief: scene.belief.cloned(),
+            partition: scene.partition,
             picture,
             area,
             narrow: viewport.is_narrow,
@@ -320,6 +326,11 @@ impl<'a> Canvas<'a> {
             remote: Vec::new(),
             meanings: scene.is_described.then(Meanings::default),
         }
+    }
+
+    /// Whether it shows one partition's Raft group.
+    pub(crate) fn is_raft_group(&self) -> bool {
+        is_raft_group(self.stage, self.partition)
     }
 
     /// Reserves an area for the labels of a place. It is a part of the picture, but invisible.

@@ -12,6 +12,7 @@ use crate::picture::place::Place;
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
 use crate::state::network;
 use crate::text::{bold_width_of, fit_bold, width_of};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::Health;
 use kraftscope_core::znode::Path;
@@ -57,6 +58,8 @@ pub(crate) struct Card {
     pub(crate) is_mirrored: bool,
     /// The size of the figure of a low card with several lines.
     pub(crate) figure_size: f64,
+    /// A card without a figure is the heading of something that is drawn next to it.
+    pub(crate) has_figure: bool,
 }
 
 /// The areas of a card.
@@ -102,12 +105,13 @@ impl CardForm {
         }
         if let CardForm::Low(lines) = self {
             let size = if lines < 2 { SMALL_FIGURE } else { card.figure_size.min(area.h - space::LOOSE) };
+            let size = if card.has_figure { size } else { 0.0 };
             let column = if card.is_mirrored { inner.cut_right(size) } else { inner.cut_left(size) };
             let figure = Rect { y: column.y + space::NORMAL, h: size, ..column };
             // A badge or the caret of a setting reaches into the gap.
             if card.is_mirrored {
                 inner.cut_right(space::NORMAL + space::HAIR);
-            } else {
+            } else if card.has_figure {
                 inner.cut_left(space::LOOSE);
             }
             let slot = inner.inset(0.0, space::HAIR).cut_bottom(fonts.label_height(lines.min(2)));
@@ -116,7 +120,7 @@ impl CardForm {
         }
         let second_line = if self == CardForm::TwoLines { line_height(fonts.small) } else { 0.0 };
         inner = Rect::around(inner.middle(), inner.w, fonts.label_height(1) + second_line);
-        let size = SMALL_FIGURE.min(inner.h - space::HAIR);
+        let size = if card.has_figure { SMALL_FIGURE.min(inner.h - space::HAIR) } else { 0.0 };
         let figure = cut_figure(&mut inner, size);
         let mut line = inner.cut_top(fonts.label_height(1));
         let title = line.cut_left(title_width + space::NORMAL);
@@ -145,6 +149,7 @@ impl Card {
             progress: None,
             is_mirrored: false,
             figure_size: FIGURE,
+            has_figure: true,
         }
     }
 
@@ -213,7 +218,9 @@ impl Card {
         let size = if is_tall { fonts.name } else { fonts.text };
         let title = fit_bold(&self.title, areas.title.w, size);
         let title_width = bold_width_of(&title, size);
-        self.figure(scene).draw(canvas, self.place, areas.figure);
+        if self.has_figure {
+            self.figure(scene).draw(canvas, self.place, areas.figure);
+        }
         let name = if self.is_mirrored {
             areas.title.cut_right(title_width)
         } else {
@@ -290,9 +297,15 @@ pub(crate) fn anchor(canvas: &mut Canvas<'_>, place: Place, area: Rect, facts: &
         let label = described(canvas.name(node));
         canvas.target(Hit::Node(node), area, label);
         canvas.attribute_button(place);
-    } else if let (Place::ZooKeeper, Some(partition)) = (place, canvas.stage.subject.partition()) {
+    } else if place == Place::ZooKeeper
+        && (canvas.partition.is_some() || canvas.stage.subject == Subject::Cluster)
+    {
         let label = described("ZooKeeper".to_owned());
-        canvas.target(Hit::Znode(Path::PartitionState(partition)), area, label);
+        canvas.target(
+            Hit::Znode(canvas.partition.map_or(Path::Controller, Path::PartitionState)),
+            area,
+            label,
+        );
     }
 }
 

@@ -179,7 +179,7 @@ fn acknowledged(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, count: u32) -> Fact 
 
 /// Whether the counts of clients can include partitions that the scene does not show.
 fn counts_other_partitions(scene: &Scene<'_, '_>) -> bool {
-    let shown = scene.stage.subject.partition();
+    let shown = scene.partition;
     shown.is_some() && Subject::Logs.partitions(scene.view).any(|row| Some(row.partition) != shown)
 }
 

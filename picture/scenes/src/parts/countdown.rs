@@ -68,7 +68,7 @@ pub(crate) fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Read
     let name = match countdown.timeout {
         // An isolated voter restarts this timer after each pre-vote, so it does not measure the silence.
         Timeout::QuorumFetch if canvas.isolated.contains(&countdown.node) => "quorum-fetch.isolated",
-        Timeout::BrokerSession if canvas.stage.is_raft_group() => "former-session",
+        Timeout::BrokerSession if canvas.is_raft_group() => "former-session",
         timeout => timeout.name(),
     };
     Reading {

@@ -26,7 +26,7 @@ const STEP_RULES: [RuleKind; 5] =
 
 /// Draws the steps of an election, and marks the current one.
 pub(crate) fn draw_steps(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voters: &[Voter<'_>], area: Rect) {
-    let partition = scene.stage.subject.partition();
+    let partition = scene.partition;
     let current = match tally::Tally::of(scene, voters) {
         Some(tally) => tally.step,
         None if scene

@@ -41,6 +41,11 @@ pub(crate) fn shelf(area: Rect, health: Health) -> Shape {
     Shape::rect(area, radius::SHELF.min(area.h / 3.0), fill).edged(Paint::Line, 1.0)
 }
 
+/// The shelf of a replica that is not in the ISR.
+pub(crate) const fn outside_isr(shelf: Shape) -> Shape {
+    shelf.edged(Paint::Bad, stroke::THIN).dashed()
+}
+
 /// A faint band without an outline, which keeps a process, its log and its labels together. It is lit when the process
 /// glows. On a tinted area, it is lighter than that.
 pub(crate) fn band(canvas: &mut Canvas<'_>, place: impl Into<Place>, area: Rect, is_on_area: bool) {

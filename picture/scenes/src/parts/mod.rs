@@ -22,6 +22,7 @@ pub(crate) mod meaning;
 mod numbered;
 pub(crate) mod phases;
 pub(crate) mod portrait;
+pub(crate) mod ring;
 pub(crate) mod second_hand;
 pub(crate) mod sites;
 pub(crate) mod slots;

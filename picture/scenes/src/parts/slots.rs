@@ -38,6 +38,7 @@ pub(crate) enum Align {
     /// Centred at the top, in a slot that hangs from its owner.
     Top,
     TopLeft,
+    TopRight,
     /// Centred at the bottom, where it leaves the most space for the facts above it.
     Bottom,
     BottomLeft,
@@ -108,7 +109,8 @@ fn fill_slot<'c>(
         let is_stand_in = subject.node().is_some() && subject.node() != slot.place.node();
         let text = if is_stand_in { group.named_text(canvas) } else { group.text(canvas) };
         let counted = if is_stand_in { None } else { group.first_of_several(canvas) };
-        let wordings = group.closed_row_text(canvas).into_iter().chain(counted).chain([text]);
+        let numbered = if slot.place == Place::Controllers { group.numbered_text(canvas) } else { None };
+        let wordings = group.closed_row_text(canvas).into_iter().chain(counted).chain([text]).chain(numbered);
         let placed = pills.len();
         for text in wordings {
             pills.push(Pill::measure(canvas, group.callouts[0], &text, slot.area.w));
@@ -184,6 +186,15 @@ impl<'c> Group<'c> {
         let text = &self.callouts[0].text;
         let others = self.callouts.iter().filter(|callout| callout.text != *text).count();
         with_count(canvas, text.clone(), others)
+    }
+
+    /// The same after the number of its only process.
+    fn numbered_text(&self, canvas: &Canvas<'_>) -> Option<String> {
+        let [node] = distinct(self.callouts.iter().map(|callout| callout.subject.node()))[..] else {
+            return None;
+        };
+        let number = format!("#{}", node?.number());
+        Some(canvas.stage.fill("named", &[("node", number), ("label", self.text(canvas))]))
     }
 
     /// The same after the names of its subjects.
@@ -286,7 +297,7 @@ fn fits(pills: &[Pill<'_>], area: Rect) -> bool {
 fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
     let rows = rows(pills, slot.area.w);
     let mut remaining = Rect::around(slot.area.middle(), slot.area.w, total_height(&rows));
-    if matches!(slot.align, Align::Top | Align::TopLeft) {
+    if matches!(slot.align, Align::Top | Align::TopLeft | Align::TopRight) {
         remaining.y = slot.area.y;
     } else if matches!(slot.align, Align::Bottom | Align::BottomLeft | Align::BottomRight) {
         remaining.y = slot.area.bottom() - remaining.h;
@@ -299,7 +310,7 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
         line.cut_left(match slot.align {
             Align::Left | Align::TopLeft | Align::BottomLeft => 0.0,
             Align::Centre | Align::Top | Align::Bottom => spare / 2.0,
-            Align::Right | Align::BottomRight => spare,
+            Align::Right | Align::TopRight | Align::BottomRight => spare,
         });
         for pill in row {
             let area = Rect::around(line.cut_left(pill.width).middle(), pill.width, pill.height);

@@ -6,23 +6,21 @@ use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::election::Step;
 use crate::parts::landmarks::Landmark;
 use crate::picture::icons::POSITION;
-use crate::picture::layout::{Fonts, Viewport, extent, space, stroke};
+use crate::picture::layout::{Fonts, extent, space, stroke};
 use crate::picture::{Form, Layer, Paint, Shape};
 use crate::script::Answer;
 use crate::state::network;
 use crate::text::{bold_width_of, width_of};
 use crate::wire;
 use kraftscope_core::beats::Kind;
-use kraftscope_core::id::{NodeId, NodeList, Offset};
+use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset};
 use kraftscope_core::note::Note;
 use kraftscope_core::view::{Health, QuorumRole};
 
 const CHIP_WIDTH: f64 = 38.0;
 const MIN_CHIP_WIDTH: f64 = 34.0;
-/// The width of the short title, which shares a line with the chips.
-const TITLE_WIDTH: f64 = 194.0;
-/// The widths of the title and of the narrowest chip of a tally on its voter, in small font sizes.
-const WORD_EMS: f64 = 5.5;
+/// The widths of the short title, which shares a line with the chips, and of the narrowest chip, in small font sizes.
+const TITLE_EMS: f64 = 14.9;
 const CHIP_EMS: f64 = 1.85;
 /// A seat of this size has the font of a name.
 const LARGE_SEAT: Point = Point::new(31.0, 26.0);
@@ -50,27 +48,28 @@ pub(crate) struct Tally {
     answers: Vec<(NodeId, Option<bool>)>,
 }
 
-fn is_one_line(viewport: Viewport, count: usize) -> bool {
-    TITLE_WIDTH + extent(count, MIN_CHIP_WIDTH, space::TIGHT) <= viewport.content_width()
-}
-
-pub(crate) fn height(viewport: Viewport, count: usize) -> f64 {
-    let line = viewport.fonts.label_height(1);
-    if is_one_line(viewport, count) { line } else { 2.0 * line + space::TIGHT }
-}
-
-/// The least width of a tally beside its voter.
-pub(crate) fn width_on_voter(fonts: Fonts, count: usize) -> f64 {
-    WORD_EMS * fonts.small + extent(count, CHIP_EMS * fonts.small, space::HAIR)
+/// The height of a tally of `count` voters in this width.
+pub(crate) fn height(fonts: Fonts, width: f64, count: usize) -> f64 {
+    let line = fonts.label_height(1);
+    let chip = if fonts == Fonts::NARROW { MIN_CHIP_WIDTH } else { CHIP_WIDTH };
+    let is_one_line = TITLE_EMS * fonts.small + extent(count, chip, space::TIGHT) <= width;
+    if is_one_line { line } else { 2.0 * line + space::TIGHT }
 }
 
 /// Draws each tally in its share of an area, in the longest form that all of them have room for.
-pub(crate) fn draw_side_by_side(canvas: &mut Canvas<'_>, tallies: &[Tally], area: Rect) {
+pub(crate) fn draw_side_by_side(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    tallies: &[Tally],
+    area: Rect,
+) {
     let gap = if canvas.narrow { space::NORMAL } else { space::WIDE };
     let widest = tallies.iter().map(|tally| tally.line_width(canvas)).fold(0.0, f64::max);
     for (tally, column) in tallies.iter().zip(area.columns(tallies.len(), gap)) {
-        if tallies.len() == 1 || widest <= column.w {
-            tally.draw(canvas, column);
+        let has_two_lines = tallies.len() == 1 && column.h >= 2.0 * canvas.fonts.label_height(1);
+        let width = if has_two_lines { tally.title_width(canvas) } else { widest };
+        if width <= column.w {
+            tally.draw(scene, canvas, column);
         } else {
             tally.draw_briefly(canvas, column);
         }
@@ -107,6 +106,16 @@ pub(crate) fn chip(
         seat,
         Shape::text(area.middle(), text, size, if is_filled { Paint::Panel } else { tone }).bold().centred(),
     ]
+}
+
+fn board_padding(line: Rect) -> f64 {
+    (line.h / 9.0).floor()
+}
+
+/// The width that a word leaves for the seats of a board.
+fn room_for_seats(line: Rect, word_width: f64) -> f64 {
+    let word = if word_width > 0.0 { word_width + 2.0 * space::NORMAL } else { board_padding(line) };
+    line.w - word - board_padding(line)
 }
 
 /// The step of a voter that collects votes, or has won and not yet used its win.
@@ -196,9 +205,14 @@ impl Tally {
         self.answers.len() / 2 + 1
     }
 
+    /// The least width in which its title fits.
+    fn title_width(&self, canvas: &Canvas<'_>) -> f64 {
+        self.heading_width(canvas, &format!("#{}", self.candidate.number()))
+    }
+
     /// The least width in which it fits on one line.
     fn line_width(&self, canvas: &Canvas<'_>) -> f64 {
-        self.heading_width(canvas, &format!("#{}", self.candidate.number())) + self.chips_width(canvas)
+        self.title_width(canvas) + self.chips_width(canvas)
     }
 
     /// The room for the title on that line. It stays the same when the candidate wins, so that the chips hold still.
@@ -213,7 +227,7 @@ impl Tally {
         extent(self.answers.len(), if canvas.narrow { MIN_CHIP_WIDTH } else { CHIP_WIDTH }, space::TIGHT)
     }
 
-    fn draw(&self, canvas: &mut Canvas<'_>, mut area: Rect) {
+    fn draw(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, mut area: Rect) {
         let size = canvas.fonts.small;
         let line = canvas.fonts.label_height(1);
         let count = self.answers.len();
@@ -237,8 +251,32 @@ impl Tally {
         let key = format!("tally {} {:.0}", self.candidate, area.x);
         let mut shapes = vec![Shape::text(heading.middle(), title, size, Paint::Ink).bold().centred()];
         let chips = Rect::around(area.middle(), extent(count, CHIP_WIDTH, space::TIGHT).min(area.w), area.h);
-        shapes.extend(self.chips(canvas, chips, space::TIGHT));
-        self.add(canvas, key, Layer::Front, shapes);
+        // The anchor of a voter in a ring is its dial.
+        match canvas.own(self.candidate).map(|anchor| anchor.area).filter(|dial| dial.w == dial.h) {
+            Some(dial) => {
+                shapes.extend(self.seats_and_ballots(scene, canvas, chips, dial));
+                self.add(canvas, key, Layer::Note, shapes);
+            }
+            None => {
+                shapes.extend(self.chips(canvas, chips, space::TIGHT));
+                self.add(canvas, key, Layer::Front, shapes);
+            }
+        }
+    }
+
+    /// What its board counts.
+    pub(crate) fn word(&self, canvas: &Canvas<'_>) -> String {
+        canvas.stage.text(match (self.question, self.step) {
+            (Question::Election, Step::PreVote) => "tally.word.pre-votes",
+            (Question::Election, _) => "tally.word.votes",
+            (Question::Entry(_) | Question::Read, _) => "tally.word.copies",
+        })
+    }
+
+    pub(crate) fn has_room_for_word(&self, canvas: &Canvas<'_>, line: Rect) -> bool {
+        let size = canvas.fonts.small;
+        let seats = extent(self.seats(), bold_width_of("0✓", size), SEAT_GAP);
+        room_for_seats(line, width_of(&self.word(canvas), size)) >= seats
     }
 
     /// Draws it as a board of seats that points at its voter's ring. `align` is the side of `line` that is nearest to
@@ -252,17 +290,10 @@ impl Tally {
         align: f64,
     ) {
         let size = canvas.fonts.small;
-        let mut word = canvas.stage.text(match (self.question, self.step) {
-            (Question::Election, Step::PreVote) => "tally.word.pre-votes",
-            (Question::Election, _) => "tally.word.votes",
-            (Question::Entry(_) | Question::Read, _) => "tally.word.copies",
-        });
-        let padding = (line.h / 9.0).floor();
+        let word = if self.has_room_for_word(canvas, line) { self.word(canvas) } else { String::new() };
+        let padding = board_padding(line);
         let height = line.h - space::TIGHT;
-        let room = |word: &str| line.w - width_of(word, size) - 2.0 * space::NORMAL - padding;
-        if room(&word) < extent(self.seats(), bold_width_of("0✓", size), SEAT_GAP) {
-            word.clear();
-        }
+        let room = |word: &str| room_for_seats(line, width_of(word, size));
         let seat_width = (height - 2.0 * padding) * SEAT_ASPECT;
         let seats_width = extent(self.seats(), seat_width, SEAT_GAP).min(room(&word));
         let width = line.w - room(&word) + seats_width;
@@ -279,7 +310,7 @@ impl Tally {
         ];
         shapes.extend(self.seats_and_ballots(scene, canvas, seats, ring));
         // It is below the figure, which hides the ballots that have not been counted.
-        self.add(canvas, format!("tally {}", self.candidate), Layer::Note, shapes);
+        self.add(canvas, format!("tally {} {:.0}", self.candidate, line.x), Layer::Note, shapes);
     }
 
     /// The empty seats, the answers in them, and the numbers. An answer that is on its way waits behind the figure in
@@ -383,7 +414,7 @@ impl Tally {
 
     /// Lets a click on a voter's answer ask why. The candidate's own stands for the whole count.
     fn add_landmark(&self, canvas: &mut Canvas<'_>, voter: NodeId, area: Rect) {
-        let partition = canvas.stage.subject.partition();
+        let partition = if voter.kind() == NodeKind::Broker { canvas.partition } else { None };
         let landmark = match (self.question, partition) {
             (Question::Election, _) if voter == self.candidate => Landmark::Tally(partition, voter),
             (Question::Election, _) => Landmark::Ballot(partition, voter),
@@ -467,7 +498,7 @@ fn has_refused_loser(scene: &Scene<'_, '_>, candidate: &Voter<'_>, voter: &Voter
     if !is_decided || voter.epoch != candidate.epoch || voter.voted == Some(candidate.id) {
         return false;
     }
-    let partition = scene.stage.subject.partition();
+    let partition = if voter.id.kind() == NodeKind::Broker { scene.partition } else { None };
     let sent = |from, to| {
         scene.view.flights.iter().filter(move |flight| {
             flight.from == from

@@ -39,7 +39,7 @@ pub(crate) struct Voter<'v> {
     pub(crate) is_outdated: bool,
     /// The leader that it knows of is running, still leads, and can reach it.
     pub(crate) has_working_leader: bool,
-    timer: Option<Range<Time>>,
+    pub(crate) timer: Option<Range<Time>>,
     pub(crate) log: &'v LogView,
 }
 
@@ -222,11 +222,6 @@ impl<'v> Voter<'v> {
         if self.is_unknown(scene) { second_hand::UNKNOWN.to_owned() } else { self.epoch.to_string() }
     }
 
-    /// The colour of its name.
-    pub(crate) fn ink(&self) -> Paint {
-        if self.health == Health::Up { Paint::Ink } else { Paint::Quiet }
-    }
-
     /// The colour of its crown, if it believes that it leads.
     pub(crate) fn crown(&self) -> Option<Paint> {
         if self.role != QuorumRole::Leader || self.health == Health::Down {
@@ -263,16 +258,25 @@ impl<'v> Voter<'v> {
         }
     }
 
-    /// A disc that fills `area`, with a rim of this width that shows what is left of its timer.
-    pub(crate) fn dial(&self, scene: &Scene<'_, '_>, area: Rect, rim: f64) -> Vec<Shape> {
-        let is_up = self.health == Health::Up;
-        let left = match &self.timer {
-            _ if !is_up || scene.is_peer(self.id) => 0.0,
+    /// The fraction of its timer that is left.
+    fn timer_left(&self, scene: &Scene<'_, '_>) -> f64 {
+        match &self.timer {
+            _ if self.health != Health::Up || scene.is_peer(self.id) => 0.0,
             _ if self.role == QuorumRole::Leader => 1.0,
             Some(timer) if scene.shows(Sign::Votes) => parts::remaining(timer.start, timer.end, scene.time),
             _ => 0.0,
-        };
-        let paint = self.crown().unwrap_or(if left < TIMER_WARNING { Paint::Bad } else { Paint::Blue });
+        }
+    }
+
+    pub(crate) fn timer_paint(&self, scene: &Scene<'_, '_>) -> Paint {
+        self.crown().unwrap_or(if self.timer_left(scene) < TIMER_WARNING { Paint::Bad } else { Paint::Blue })
+    }
+
+    /// A disc that fills `area`, with a rim of this width that shows what is left of its timer.
+    pub(crate) fn dial(&self, scene: &Scene<'_, '_>, area: Rect, rim: f64) -> Vec<Shape> {
+        let is_up = self.health == Health::Up;
+        let left = self.timer_left(scene);
+        let paint = self.timer_paint(scene);
         let left = if left > 0.0 { left.max(TIMER_SLIVER) } else { 0.0 };
         let disc = area.grow(-rim / 2.0);
         vec![
@@ -282,10 +286,10 @@ impl<'v> Voter<'v> {
         ]
     }
 
-    /// Makes it a target, with a description of its role and its log.
-    pub(crate) fn anchor(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect) {
-        let mut facts =
-            vec![self.status(scene, canvas).0, canvas.stage.count("epoch", self.known_epoch(scene))];
+    /// Its name, its role and its log, for a screen reader.
+    pub(crate) fn description(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> String {
+        let epoch = canvas.stage.count("epoch", self.known_epoch(scene));
+        let mut facts = vec![canvas.name(self.id), self.status(scene, canvas).0, epoch];
         if scene.is_peer(self.id) {
             facts.push(second_hand::describe_log(canvas, self.log));
         } else if scene.shows(Sign::MetadataLog)
@@ -301,6 +305,6 @@ impl<'v> Voter<'v> {
                     .map(|record| scene.stage.count("say.latest", record.sentence(scene.stage))),
             );
         }
-        canvas.anchor(self.id, area, &facts.iter().map(String::as_str).collect::<Vec<_>>());
+        canvas.stage.listed(facts)
     }
 }

@@ -91,7 +91,8 @@ impl Rect {
     }
 
     /// The smallest rectangle that contains both.
-    pub(crate) fn union(self, other: Rect) -> Rect {
+    #[must_use]
+    pub fn union(self, other: Rect) -> Rect {
         let start = Point::new(self.x.min(other.x), self.y.min(other.y));
         Rect::spanning(start, Point::new(self.right().max(other.right()), self.bottom().max(other.bottom())))
     }

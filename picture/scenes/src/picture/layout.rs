@@ -195,6 +195,15 @@ impl Rect {
     }
 }
 
+/// The first of a scene's densities whose height fits this room.
+pub(crate) fn first_fitting<T>(
+    densities: impl IntoIterator<Item = T>,
+    room: f64,
+    height: impl Fn(&T) -> f64,
+) -> Option<T> {
+    densities.into_iter().find(|density| height(density) <= room)
+}
+
 /// The length of `count` things of this size, with gaps between them.
 pub(crate) fn extent(count: usize, size: f64, gap: f64) -> f64 {
     (count as f64 * (size + gap) - gap).max(0.0)

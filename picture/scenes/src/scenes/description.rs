@@ -184,7 +184,8 @@ impl<'c> Outline<'c> {
             (Place::Replica(replica), Subject::Group(_) | Subject::Logs) => {
                 Place::Partition(replica.partition)
             }
-            (_, Subject::Cluster | Subject::Logs | Subject::Group(_)) => place,
+            (_, Subject::Cluster) if self.canvas.partition.is_none() => place,
+            (_, Subject::Logs | Subject::Group(_)) => place,
             (Place::Replica(replica), _) => replica.broker.into(),
             (Place::Partition(_) | Place::Cleaner, _) => Place::Scene,
             _ => place,

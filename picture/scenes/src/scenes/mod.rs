@@ -3,6 +3,7 @@
 mod animate;
 pub mod chart;
 pub(crate) mod cluster;
+mod control;
 pub mod description;
 pub(crate) mod group;
 pub(crate) mod journey;
@@ -92,7 +93,7 @@ impl Stage<'_> {
     fn conventions(&self) -> Conventions {
         let usual = Conventions { has_tallies: self.is_raft_group(), ..Conventions::CLOSE_UP };
         match self.subject {
-            Subject::Cluster => Conventions { has_crowds: true, ..usual },
+            Subject::Cluster => Conventions { has_crowds: true, has_tallies: true, ..usual },
             Subject::Quorum => Conventions { has_tallies: true, ..usual },
             Subject::Metadata => {
                 Conventions { shows_failed_elections: false, has_two_tracks_from_controllers: false, ..usual }
@@ -119,6 +120,7 @@ impl Stage<'_> {
             stage: self,
             conventions: self.conventions(),
             view,
+            partition: self.subject.partition().or_else(|| cluster::only_partition(self, view)),
             machines,
             metadata: shown.metadata.as_ref(),
             is_drawn: shown.is_drawn,
@@ -136,8 +138,8 @@ impl Stage<'_> {
         }
         let mut canvas = match self.subject {
             _ if !self.subject.exists(view) => parts::absent(&scene),
-            Subject::Cluster => cluster::draw(&scene),
-            Subject::Partition(_) | Subject::Logs => partition::draw(&scene),
+            Subject::Cluster if scene.partition.is_none() => cluster::draw(&scene),
+            Subject::Cluster | Subject::Partition(_) | Subject::Logs => partition::draw(&scene),
             Subject::Quorum if !view.zookeepers.is_empty() => zookeeper::draw(&scene),
             Subject::Quorum | Subject::Voters(_) => quorum::draw(&scene),
             Subject::Metadata => metadata::draw(&scene),
@@ -147,7 +149,7 @@ impl Stage<'_> {
         handles::rings(&scene, &mut canvas);
         clients::unreadable_records(&scene, &mut canvas);
         second_hand::mark_peers(&scene, &mut canvas);
-        if self.subject != Subject::Cluster {
+        if self.subject != Subject::Cluster || scene.partition.is_some() {
             links::draw(&mut canvas, view, script);
         }
         parts::split::mention(&mut canvas, view);
@@ -164,7 +166,7 @@ impl Stage<'_> {
 /// Adds the clock and the messages to a layout. `beat` has only what the point of view has witnessed.
 fn draw_lapse(mut canvas: Canvas<'_>, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
     draw_clock(&mut canvas, beat, time_at(beat, progress));
-    if canvas.stage.subject == Subject::Cluster {
+    if canvas.stage.subject == Subject::Cluster && canvas.partition.is_none() {
         cluster::traffic::lapse(&mut canvas, &now.view, beat, progress);
     } else {
         draw_traffic(&mut canvas, beat, progress);

@@ -19,7 +19,7 @@ use std::ops::Range;
 pub(crate) struct Insight {
     /// What a controller believes about the scene's partition.
     pub(crate) leadership: Option<Leadership>,
-    /// The leader of that partition in a producer's metadata. In the Cluster scene, it is the first partition's.
+    /// The leader of that partition in a producer's metadata.
     pub(crate) cached_leader: Option<NodeId>,
     /// How many records a producer with `acks=0` has created. It has no acknowledgements to count.
     pub(crate) created: u32,
@@ -107,7 +107,7 @@ impl Insight {
     }
 
     pub(crate) fn of(sim: &Sim, slot: &Slot, subject: Subject) -> Insight {
-        let partition = subject.partition();
+        let partition = partition_of(subject);
         match &slot.process {
             _ if slot.id.kind() == NodeKind::Consumer => Insight {
                 skipped: skipped_offsets(sim, slot.id),
@@ -116,9 +116,7 @@ impl Insight {
                 ..Insight::default()
             },
             Some(Process::Producer(producer)) => Insight {
-                cached_leader: partition
-                    .or((subject == Subject::Cluster).then(TopicPartition::default))
-                    .and_then(|partition| producer.network.metadata.leader(partition)),
+                cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
                 created: if producer.acks == Acks::Zero { producer.next_value } else { 0 },
                 waiting_value: first_open(producer).map(|serial| sim.value_of(slot.id, serial)),
                 lacks_idempotence: producer.acks == Acks::All
@@ -134,6 +132,11 @@ impl Insight {
             None => Insight { is_starting: sim.starts_at(slot.id).is_some(), ..Insight::default() },
         }
     }
+}
+
+/// The partition about which the processes' beliefs are shown. In the Cluster scene, it is the first.
+pub(crate) fn partition_of(subject: Subject) -> Option<TopicPartition> {
+    subject.partition().or((subject == Subject::Cluster).then(TopicPartition::default))
 }
 
 /// The least serial number in a producer's batches.

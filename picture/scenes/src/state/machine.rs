@@ -117,7 +117,7 @@ impl Machine {
     /// The process from whose point of view a scene is drawn.
     pub(crate) fn of_witness(slot: &Slot, subject: Subject) -> Machine {
         let mut machine = Machine::of_controller(slot).unwrap_or_else(|| Machine::unlimited(slot.id));
-        if let Some((process, partition)) = slot.process.as_ref().zip(subject.partition()) {
+        if let Some((process, partition)) = slot.process.as_ref().zip(insight::partition_of(subject)) {
             machine.insight.leadership = insight::leadership(process, partition);
         }
         machine

@@ -34,3 +34,12 @@ pub(crate) fn stale_controller(view: &ClusterView) -> Option<&BrokerView> {
         .iter()
         .find(|broker| broker.controller_epoch.is_some() && Some(broker.id) != controller_broker(view))
 }
+
+/// The KRaft controller that is active in the latest epoch.
+pub(crate) fn active_controller(view: &ClusterView) -> Option<NodeId> {
+    view.controllers
+        .iter()
+        .filter(|server| server.active)
+        .max_by_key(|server| server.epoch)
+        .map(|server| server.id)
+}

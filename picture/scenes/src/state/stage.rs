@@ -23,6 +23,9 @@ pub(crate) const PLAIN: [Sign; 7] = [
     Sign::MetadataLog,
 ];
 
+/// Below this height in CSS pixels, a pane leaves out the controller and the consumers.
+const BARE_BELOW: f64 = 420.0;
+
 /// Which scene is drawn, and for whom.
 #[derive(Clone, Copy, Debug)]
 pub struct Stage<'a> {
@@ -162,6 +165,11 @@ impl<'a> Stage<'a> {
     /// Whether this is the first screen, which has plain words instead of Kafka's terms.
     pub(crate) fn is_plain(&self) -> bool {
         self.hidden == PLAIN
+    }
+
+    /// Whether this is a pane that has room for the replicas and the producers only.
+    pub(crate) fn is_bare(&self) -> bool {
+        self.viewer.is_pane && Viewport::of(self).is_narrow && self.room.1 < BARE_BELOW
     }
 
     /// Whether acknowledgements have been explained. The first lesson has neither them nor a controller.

@@ -375,9 +375,13 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Animation, last: &Picture)
         DEPARTURES.iter().flat_map(|progress| parcels(&animation.frame(*progress))).collect()
     };
     let late = parcels(last);
+    let is_close_up = last
+        .items
+        .iter()
+        .any(|item| item.key.starts_with("lane ") && item.layer == kraftscope_scenes::Layer::Body);
     let is_at = |parcel: &Item, area: Rect| match subject {
         // There, every record stops at the same distance from a card.
-        Subject::Cluster => area.grow(20.0).contains(parcel.shift),
+        Subject::Cluster if !is_close_up => area.grow(20.0).contains(parcel.shift),
         Subject::Group(_) => touches(parcel, area.grow(8.0)),
         // An icon stands for a record that is too wide for its track, and stays in the middle of that.
         _ if matches!(parcel.shapes[0].form, Form::Icon(..)) => area.grow(20.0).contains(parcel.shift),

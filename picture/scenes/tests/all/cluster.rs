@@ -2,10 +2,10 @@
 
 use crate::checks::{DESKTOP, Findings, STAGE_SIZES, texts};
 use crate::rules;
-use crate::runs::{SMALL, cluster, group, play};
+use crate::runs::{SMALL, cluster, group, play, with_partitions};
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::History;
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::rng::Rng;
 use kraftscope_scenes::{Form, GAP, Hit, Paint, Picture, Snapshot, Stage, Viewer};
@@ -184,20 +184,22 @@ fn every_tile_has_its_number_on_its_figure() {
 
 #[test]
 fn zookeeper_servers_are_not_called_controllers() {
-    let picture = still(&cluster(Mode::ZooKeeper, 1, SMALL), DESKTOP, Viewer::default());
-    assert_shows(&picture, &["ZooKeeper 3", "/controller: broker ", "controller"]);
+    let picture = still(&cluster(Mode::ZooKeeper, 1, &with_partitions(2)), DESKTOP, Viewer::default());
+    let third = picture.targets.iter().find(|target| target.hit == Hit::Node(NodeId::zookeeper(3))).unwrap();
+    assert!(third.label.starts_with("ZooKeeper 3"), "{third:?}");
+    assert_shows(&picture, &["ZooKeeper", "/controller: broker ", "controller"]);
     assert!(texts(&picture).iter().all(|(text, _)| !text.contains("Controller")));
 }
 
 #[test]
-fn a_row_says_in_words_how_it_is() {
-    let genesis = SMALL.replace("replicas 3", "replicas 3 min.insync.replicas 2");
+fn a_heading_says_in_words_how_its_partition_is() {
+    let genesis = with_partitions(2).replace("replicas 3", "replicas 3 min.insync.replicas 2");
     let mut history = cluster(Mode::KRaft, 1, &genesis);
     for (script, status) in [
         ("run 1s", "3 of 3 in sync"),
         ("cut broker-1 broker-3; run 100ms", "silent"),
         ("heal all; run 1s", "3 of 3 in sync"),
-        ("crash broker-3; send producer-1 orders-0 - 1; run 1s", "commit is waiting"),
+        ("crash broker-3; send producer-1 orders-0 - 1; run 1s", "waits for broker 3"),
         ("run 11s", "2 of 3 in sync"),
         ("crash broker-2; run 11s", "only 1 of 3"),
         ("crash broker-1; run 1s", "leader is down"),
@@ -215,7 +217,13 @@ fn every_process_of_the_default_cluster_has_a_slot_on_the_main_stages() {
         for size in [(1366.0, 558.0), (1024.0, 522.0), (390.0, 456.0)] {
             let picture = still(&history, size, Viewer::default());
             for node in picture.targets.iter().filter_map(|target| target.hit.node()) {
-                let has_slot = picture.items.iter().any(|item| item.key == format!("{node} slot"));
+                // The members of a small ring share the slot of its heading.
+                let owner = match node.kind() {
+                    NodeKind::Controller => "controllers".to_owned(),
+                    NodeKind::ZooKeeper => "zookeeper".to_owned(),
+                    _ => node.to_string(),
+                };
+                let has_slot = picture.items.iter().any(|item| item.key == format!("{owner} slot"));
                 assert!(has_slot, "{node} in {mode:?} at {size:?}");
             }
         }
@@ -234,7 +242,7 @@ fn one_partition_on_three_brokers_fits_the_smallest_stages() {
 #[test]
 fn a_phone_explains_its_squares_and_weak_acks() {
     let genesis =
-        "brokers 4; topic orders partitions 3 replicas 3; producer topics orders interval 0ms acks 1";
+        "brokers 4; topic orders partitions 6 replicas 3; producer topics orders interval 0ms acks 1";
     let picture = still(&cluster(Mode::KRaft, 1, genesis), (390.0, 456.0), Viewer::default());
     assert_shows(&picture, &["Each square is a replica", "acks=1"]);
 }
@@ -277,7 +285,7 @@ fn a_producer_counts_its_lost_records() {
     let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("replicas 3", "replicas 1"));
     play(&mut history, "send producer-1 orders-0 - 1; run 100ms; crash broker-1 unflushed");
     assert_shows(&still(&history, DESKTOP, Viewer::default()), &["1 acknowledged", "1 of them lost"]);
-    assert_shows(&still(&history, (390.0, 456.0), Viewer::default()), &["1 acked, 1 lost"]);
+    assert_shows(&still(&history, (390.0, 456.0), Viewer::default()), &["1 acked", "1 lost"]);
 }
 
 #[test]
@@ -323,13 +331,14 @@ fn a_new_leader_shows_its_records_beside_the_long_tail_of_the_old_one() {
          send producer-1 orders-0 - 18; run 1s; crash broker-1; run 15s",
     );
     let picture = still(&history, DESKTOP, Viewer::default());
-    assert_shows(&picture, &["11", "29", "differs from leader", "not in the ISR"]);
+    assert_shows(&picture, &["11", "differs from leader", "not in the ISR"]);
+    assert!(picture.items.iter().any(|item| item.key.starts_with("later broker-1")));
     assert!(texts(&picture).iter().all(|(text, _)| !text.contains("behind")));
 }
 
 #[test]
 fn a_faulty_link_does_not_follow_the_heartbeats() {
-    let mut history = cluster(Mode::KRaft, 10, SMALL);
+    let mut history = cluster(Mode::KRaft, 10, &with_partitions(2));
     play(&mut history, "cut broker-1 broker-2; link-delay broker-1 broker-3 1s; cut producer-1 broker-2");
     for size in STAGE_SIZES {
         let picture = still(&history, size, Viewer::default());
@@ -354,7 +363,7 @@ fn a_faulty_link_does_not_follow_the_heartbeats() {
 
 #[test]
 fn a_second_label_of_a_replica_stays_at_its_broker() {
-    let mut history = cluster(Mode::KRaft, 10, SMALL);
+    let mut history = cluster(Mode::KRaft, 10, &with_partitions(2));
     let script = "cut broker-1 broker-2; send producer-1 orders-0; run 1s; acks producer-1 1; \
         send producer-1 orders-0; run 30s";
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
@@ -367,9 +376,9 @@ fn a_second_label_of_a_replica_stays_at_its_broker() {
 
 #[test]
 fn a_commit_that_waits_for_a_slow_follower_shows_the_high_watermark() {
-    let mut history = cluster(Mode::KRaft, 10, SMALL);
+    let mut history = cluster(Mode::KRaft, 10, &with_partitions(2));
     play(&mut history, "link-delay broker-2 broker-1 50s; send producer-1 orders-0; run 5s");
-    assert_shows(&still(&history, DESKTOP, Viewer::default()), &["commit is waiting", "high watermark"]);
+    assert_shows(&still(&history, DESKTOP, Viewer::default()), &["waits for broker 2", "high watermark"]);
 }
 
 #[test]

@@ -173,7 +173,9 @@ fn omissions(stage: &Stage<'_>, picture: &Picture, sections: &[Section]) -> Vec<
         let missing =
             phrases(item).into_iter().filter(|phrase| own.iter().all(|line| !line.contains(phrase)));
         found.extend(missing.map(|phrase| ("a mark is described", phrase)));
-        if !REWORDED.iter().any(|prefix| item.key.starts_with(prefix)) {
+        // A voter's timer is in its slot, and reworded like the one in a lane.
+        let is_timer = item.key.starts_with("idle ") && item.key.ends_with(" timer");
+        if !is_timer && !REWORDED.iter().any(|prefix| item.key.starts_with(prefix)) {
             let errors = item.texts().filter_map(|(text, _)| has_words(own, text).err());
             found.extend(errors.map(|error| ("a text is described", format!("{}: {error}", item.key))));
         }
@@ -243,7 +245,7 @@ fn every_drawn_fact_of_a_lesson_is_described() {
 
 #[test]
 fn what_a_lesson_hides_is_not_described() {
-    let mut history = runs::cluster(Mode::KRaft, 1, runs::SMALL);
+    let mut history = runs::cluster(Mode::KRaft, 1, &runs::with_partitions(2));
     runs::play(&mut history, "send producer-1 orders-0 - value tea; run 1s");
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
     for (scene, section, sign, phrase) in [

@@ -1,7 +1,7 @@
 //! What lets a reader follow the Cluster scene without its captions.
 
 use crate::checks::{DESKTOP, texts};
-use crate::runs::{SMALL, cluster, story};
+use crate::runs::{SMALL, cluster, story, with_partitions};
 use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
@@ -28,7 +28,7 @@ fn shows(picture: &Picture, wanted: &str) -> bool {
 
 #[test]
 fn the_legend_explains_a_sign_only_while_the_picture_has_it() {
-    let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("partitions 1", "partitions 3"));
+    let mut history = cluster(Mode::KRaft, 1, &with_partitions(6));
     let cut = frames(&mut history, "isolate broker-1; run 1s", Kind::Cut);
     assert!(shows(&cut[1], "leader cut off") && !shows(&cut[1], "fenced: may not lead"));
     let elected = frames(&mut history, "run 12s", Kind::Leader);
@@ -37,7 +37,7 @@ fn the_legend_explains_a_sign_only_while_the_picture_has_it() {
 
 #[test]
 fn a_follower_joins_the_isr_when_the_decision_has_arrived() {
-    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    let mut history = cluster(Mode::KRaft, 1, &with_partitions(2));
     let frames = frames(&mut history, "crash broker-2; run 12s; start broker-2; run 5s", Kind::Isr);
     assert!(shows(&frames[0], "2 of 3 in sync") && shows(&frames[1], "3 of 3 in sync"));
 }
@@ -63,16 +63,22 @@ fn a_wait_shows_the_heartbeats_of_the_running_brokers() {
 
 #[test]
 fn a_heart_fades_when_its_session_expires_but_not_when_the_controllers_fail() {
-    let full_hearts = |script, kind| {
-        let last = frames(&mut cluster(Mode::KRaft, 1, SMALL), script, kind).remove(1);
-        let shapes =
-            last.items.iter().filter(|item| item.key.starts_with("broker ")).flat_map(|item| &item.shapes);
+    let full_hearts = |partitions, script, kind| {
+        let last = frames(&mut cluster(Mode::KRaft, 1, &with_partitions(partitions)), script, kind).remove(1);
+        let rings = last
+            .items
+            .iter()
+            .filter(|item| item.key.starts_with("broker ") || item.key.starts_with("session "));
+        let shapes = rings.flat_map(|item| &item.shapes).filter(|shape| shape.opacity > 0.0);
         shapes
             .filter(|shape| matches!(shape.form, Form::Icon(HEART, ..)) && shape.fill == Paint::Heart)
             .count()
     };
-    assert_eq!(full_hearts("isolate broker-1; run 12s", Kind::Fence), 2);
-    assert_eq!(full_hearts("crash controller-1; crash controller-2; crash controller-3", Kind::Crash), 3);
+    for partitions in [1, 2] {
+        assert_eq!(full_hearts(partitions, "isolate broker-1; run 12s", Kind::Fence), 2);
+        let script = "crash controller-1; crash controller-2; crash controller-3";
+        assert_eq!(full_hearts(partitions, script, Kind::Crash), 3);
+    }
 }
 
 #[test]
@@ -80,7 +86,9 @@ fn a_changed_limit_shows_its_old_value() {
     let mut history = cluster(Mode::KRaft, 1, SMALL);
     for (speed, label) in [("9MB/s", "9MB/s (before: no limit)"), ("1MB/s", "1MB/s (before: 9MB/s)")] {
         let script = format!("limit broker-1 disk-speed {speed}; run 1s");
-        assert!(shows(&frames(&mut history, &script, Kind::Action)[1], label), "{label}");
+        let last = frames(&mut history, &script, Kind::Action).remove(1);
+        let lines: Vec<&str> = texts(&last).into_iter().map(|(text, _)| text).collect();
+        assert!(lines.join(" ").contains(label), "{lines:?}");
     }
 }
 
@@ -95,8 +103,8 @@ fn a_scene_that_does_not_know_the_old_limit_states_none() {
 }
 
 #[test]
-fn a_label_about_thin_rows_names_their_partitions() {
-    let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("partitions 1", "partitions 9"));
+fn a_label_on_a_tile_names_its_partitions() {
+    let mut history = cluster(Mode::KRaft, 1, &with_partitions(20));
     let last = frames(&mut history, "crash broker-1; run 12s", Kind::Fence).remove(1);
-    assert!(shows(&last, "orders-1: ↓ leaves the ISR (+7)"), "{:?}", texts(&last));
+    assert!(shows(&last, "orders-1: leaves the ISR (+18)"), "{:?}", texts(&last));
 }

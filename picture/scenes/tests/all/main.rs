@@ -3,8 +3,8 @@
 //! Each beat is sampled at five points, on three stages in English and Chinese, and in turn on the other stages of
 //! `stages.txt` and in Portuguese.
 //!
-//! - No text is covered, clipped or outside the picture, and no message crosses text. The exceptions are a travelling
-//!   record, and a lane that passes over others on its way into or out of the ISR.
+//! - No text is covered, clipped or outside the picture, and no message crosses text. The exception is a travelling
+//!   record.
 //! - In a beat's last frame, no line or edge crosses text, and every label is whole and in its subject's slot or the
 //!   footer.
 //! - No line passes through a process that it does not concern.

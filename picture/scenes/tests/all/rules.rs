@@ -72,7 +72,7 @@ pub(crate) fn letters(line: Rect) -> Rect {
     Rect::new(line.x + 0.5, line.y + 1.5, line.w - 1.0, line.h - 3.0)
 }
 
-/// Whether a lane is on its way to another place. It is then raised to the top layer, and passes over the others.
+/// Whether a card is on its way to another place. It is then raised to the top layer, and passes over the others.
 pub(crate) fn is_reordering(picture: &Picture) -> bool {
     picture.items.iter().any(|item| item.layer == Layer::Label && !item.key.ends_with("label"))
 }

@@ -12,6 +12,11 @@ use kraftscope_words::{Lang, caption};
 pub(crate) const SMALL: &str = "brokers 3; topic orders partitions 1 replicas 3 first-broker 1; \
     producer topics orders interval 0ms; consumer topics orders";
 
+/// The same with several partitions, which the Cluster scene draws as columns.
+pub(crate) fn with_partitions(count: usize) -> String {
+    SMALL.replace("partitions 1", &format!("partitions {count}"))
+}
+
 /// A cluster that has started. Semicolons separate the lines of `genesis`.
 pub(crate) fn cluster(mode: Mode, seed: u64, genesis: &str) -> History {
     let control = match mode {

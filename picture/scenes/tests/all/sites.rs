@@ -4,7 +4,7 @@ use crate::checks::{DESKTOP, Findings, texts};
 use crate::runs::{cluster, play, story, told};
 use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::history::History;
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::{Form, Hit, Picture, Snapshot, Stage};
 use kraftscope_words::Lang;
@@ -104,7 +104,7 @@ fn tiered_logs_follow_the_rules() {
 }
 
 #[test]
-fn every_process_is_inside_the_panel_of_its_site() {
+fn a_site_encloses_its_brokers_and_names_its_controllers() {
     for (genesis, size) in [(TWO, DESKTOP), (TWO_AND_A_HALF, (1024.0, 520.0)), (ZONES, (390.0, 470.0))] {
         let history = cluster(Mode::KRaft, 1, genesis);
         let picture = still(&history, "cluster", size);
@@ -114,14 +114,24 @@ fn every_process_is_inside_the_panel_of_its_site() {
             let area = |node: NodeId| {
                 picture.targets.iter().find(|target| target.hit == Hit::Node(node)).unwrap().area
             };
-            assert!(site.nodes.iter().all(|node| panel.encloses(&area(*node))), "{site:?} in {size:?}");
+            let of_kind = |kind| site.nodes.iter().copied().filter(move |node| node.kind() == kind);
+            assert!(
+                of_kind(NodeKind::Broker).all(|node| panel.encloses(&area(node))),
+                "{site:?} in {size:?}"
+            );
+            let mut inside = texts(&picture).into_iter().filter(|(_, area)| panel.encloses(area));
+            let names_all = |text: &str| {
+                text.starts_with("controller")
+                    && of_kind(NodeKind::Controller).all(|node| text.contains(&node.number().to_string()))
+            };
+            assert!(size.0 < 640.0 || inside.any(|(text, _)| names_all(text)), "{site:?} in {size:?}");
         }
     }
 }
 
 #[test]
 fn a_site_shows_its_links_its_power_and_the_records_that_only_it_has() {
-    assert_shows(&cluster(Mode::KRaft, 1, TWO), "cluster", &["Broker 4: rack east", "east–west", "12 ms"]);
+    assert_shows(&cluster(Mode::KRaft, 1, TWO), "cluster", &["rack east", "east–west", "12 ms"]);
     let mut history = cluster(Mode::KRaft, 1, TWO_AND_A_HALF);
     let beats = story(&mut history, "cluster", &format!("cut site:east site:west; {}", writes(2)));
     assert!(told(&history, &beats).starts_with("The link fails between sites east and west."));

@@ -1,17 +1,18 @@
-//! A small cluster fills the Cluster scene, and looks as it does in the Partition scene.
+//! The Cluster scene has a row for each broker, beside the ring of the controllers.
 
 use crate::checks::texts;
-use crate::runs::{SMALL, cluster, play, story};
+use crate::runs::{SMALL, cluster, play, story, with_partitions};
 use kraftscope_core::beats::{Beat, Kind, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
-use kraftscope_scenes::geometry::Curve;
+use kraftscope_scenes::geometry::Point;
 use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
 const LAPTOP: (f64, f64) = (1366.0, 558.0);
+const PRESENT: (f64, f64) = (924.0, 424.0);
 const PHONE: (f64, f64) = (390.0, 456.0);
 
 fn still(history: &History, subject: Subject, size: (f64, f64)) -> Picture {
@@ -45,40 +46,97 @@ fn the_crown_is_on_the_broker_with_one_partition_and_on_the_replica_with_more() 
 }
 
 #[test]
-fn the_wires_of_records_move_to_a_new_leader() {
-    let mut history = cluster(Mode::KRaft, 1, SMALL);
-    play(&mut history, "send producer-1 orders-0 - 1; run 1s");
-    assert_eq!(
-        keys(&still(&history, Subject::Cluster, LAPTOP), "flow "),
-        [
-            "broker-1/0-0 broker-2/0-0",
-            "broker-1/0-0 broker-3/0-0",
-            "producer-1 broker-1/0-0",
-            "broker-1/0-0 consumer-1"
-        ]
-    );
-    play(&mut history, "crash broker-1; send producer-1 orders-0 - 1; run 20s");
-    assert_eq!(
-        keys(&still(&history, Subject::Cluster, LAPTOP), "flow "),
-        ["broker-2/0-0 broker-3/0-0", "producer-1 broker-2/0-0", "broker-2/0-0 consumer-1"]
-    );
+fn one_partition_looks_as_it_does_in_its_own_scene() {
+    for mode in Mode::ALL {
+        let mut history = cluster(mode, 1, SMALL);
+        play(&mut history, "send producer-1 orders-0 - 2; run 1s; crash broker-1; run 20s");
+        let [whole, close_up] = [Subject::Cluster, Subject::Partition(TopicPartition::default())]
+            .map(|it| still(&history, it, LAPTOP));
+        for prefix in ["lane ", "record ", "crown ", "link broker-3 broker-2", "hw"] {
+            assert!(!keys(&whole, prefix).is_empty() || mode == Mode::KafkaRaft, "{mode:?} {prefix}");
+            assert_eq!(keys(&whole, prefix), keys(&close_up, prefix), "{mode:?}");
+        }
+    }
+}
+
+/// The squares of the figures of this kind, in the order of their numbers.
+fn figures(picture: &Picture, kind: &str) -> Vec<Point> {
+    let mut items =
+        Vec::from_iter(picture.items.iter().filter(|item| item.key.starts_with(&format!("figure {kind}"))));
+    items.sort_by_key(|item| item.owner);
+    let centre = |item: &Item| match item.shapes[0].form {
+        Form::Box(area, _) => area.middle(),
+        Form::Icon(_, at, ..) => at,
+        _ => panic!("{item:?}"),
+    };
+    items.into_iter().filter(|item| !item.key.contains('/')).map(centre).collect()
 }
 
 #[test]
-fn a_heartbeat_wire_is_a_curve_from_a_ring_to_the_active_controller() {
-    let history = cluster(Mode::KRaft, 1, SMALL);
-    let active = history.sim().view(0).controllers.iter().find(|server| server.active).unwrap().id;
-    for size in [LAPTOP, (924.0, 424.0), PHONE] {
-        let picture = still(&history, Subject::Cluster, size);
-        let wires = Vec::from_iter(picture.items.iter().filter(|item| item.key.starts_with("lane ")));
-        assert_eq!(wires.len(), 3);
-        for wire in wires {
-            let Form::Curve(Curve::Smooth([start, .., end])) = wire.shapes[0].form else {
-                panic!("{wire:?}")
+fn no_row_passes_another_while_the_isr_changes_and_the_ring_grows() {
+    for (partitions, size) in [(1, LAPTOP), (3, LAPTOP), (1, PHONE), (3, PHONE), (1, PRESENT), (6, PRESENT)] {
+        let mut history = cluster(Mode::KRaft, 1, &with_partitions(partitions));
+        let script = "crash broker-2; run 12s; start broker-2; run 4s; crash broker-1; run 12s; crash controller; run 6s";
+        let mut spans = Vec::new();
+        for beat in story(&mut history, "cluster", script) {
+            for progress in [0.0, 0.3, 0.5, 0.7, 1.0] {
+                let picture = frame(&mut history, &beat, size, progress);
+                let rows = figures(&picture, "broker");
+                let is_column =
+                    rows.windows(2).all(|pair| pair[0].y + 30.0 < pair[1].y && pair[0].x == pair[1].x);
+                assert!(rows.len() == 3 && is_column, "{:?} at {size:?}: {rows:?}", beat.kind);
+                let ring = figures(&picture, "controller");
+                assert!(ring[0].y < ring[1].y && ring[1].x < ring[0].x && ring[0].x < ring[2].x, "{ring:?}");
+                assert!(ring.iter().all(|at| if size == PHONE {
+                    at.y < rows[0].y
+                } else {
+                    at.x < rows[0].x
+                }));
+                spans.push((beat.kind, ring[2].x - ring[1].x));
+            }
+        }
+        let span = |kind| spans.iter().rfind(|span| span.0 == kind).expect("such a beat").1;
+        assert!(span(Kind::Elected) > 1.5 * span(Kind::Fence), "{partitions} at {size:?}");
+        assert_eq!(span(Kind::Activate), span(Kind::Fence), "{partitions} at {size:?}");
+    }
+}
+
+#[test]
+fn six_brokers_and_eight_partitions_have_named_columns_on_a_projector() {
+    for mode in Mode::ALL {
+        let history = cluster(mode, 1, &with_partitions(8).replace("brokers 3", "brokers 6"));
+        for size in [(1280.0, 510.0), PRESENT] {
+            let picture = still(&history, Subject::Cluster, size);
+            assert!(picture.scale >= 1.0 && picture.height <= size.1, "{mode:?} at {size:?}");
+            assert_eq!(
+                texts_of(&picture, "row "),
+                Vec::from_iter((0..8).map(|index| format!("orders-{index}")))
+            );
+            assert_eq!((keys(&picture, "replica ").len(), keys(&picture, "squares").len()), (24, 0));
+        }
+    }
+}
+
+#[test]
+fn a_heartbeat_wire_runs_from_a_session_to_the_ring_and_its_spoke_to_the_active_controller() {
+    for (partitions, prefix) in [(1, "link broker"), (2, "lane ")] {
+        let history = cluster(Mode::KRaft, 1, &with_partitions(partitions));
+        let active = history.sim().view(0).controllers.iter().find(|server| server.active).unwrap().id;
+        for size in [LAPTOP, PRESENT] {
+            let picture = still(&history, Subject::Cluster, size);
+            let path = |item: &Item| match item.shapes[0].form {
+                Form::Curve(path) => path,
+                _ => panic!("{item:?}"),
             };
             let hits = |at| picture.targets.iter().filter(move |target| target.area.grow(2.0).contains(at));
-            assert!(hits(start).any(|it| matches!(it.hit, Hit::Timer(node, _) if Some(node) == wire.owner)));
-            assert!(hits(end).any(|it| it.hit == Hit::Node(active)), "{size:?}");
+            let spoke = path(picture.items.iter().find(|item| item.key.starts_with("spoke")).unwrap());
+            assert!(hits(spoke.end()).any(|it| it.hit == Hit::Node(active)), "{size:?}");
+            let wires = picture.items.iter().filter(|item| item.key.starts_with(prefix)).map(path);
+            let wires = Vec::from_iter(wires.filter(|wire| wire.end() == spoke.at(0.0)));
+            assert_eq!(wires.len(), 3);
+            for wire in wires {
+                assert!(hits(wire.at(0.0)).any(|it| matches!(it.hit, Hit::Timer(..))), "{size:?}");
+            }
         }
     }
 }
@@ -97,14 +155,15 @@ fn it_fills_the_stage_with_named_records_and_has_no_legend() {
                 - areas().map(|area| area.y).fold(f64::MAX, f64::min);
             assert!(width > 0.95 * picture.width && height > 0.7 * picture.height, "{mode:?} at {size:?}");
             assert!(texts_of(&picture, "record").contains(&"jam"), "{mode:?} at {size:?}");
-            assert!(texts_of(&picture, "legend").is_empty(), "{mode:?} at {size:?}");
+            let words = texts_of(&picture, "legend");
+            assert!(words.iter().all(|text| text.ends_with("committed")), "{mode:?} at {size:?}");
         }
     }
 }
 
 #[test]
 fn each_replica_says_what_its_signs_mean() {
-    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    let mut history = cluster(Mode::KRaft, 1, &with_partitions(2));
     play(&mut history, "send producer-1 orders-0 - 1; run 1s; isolate broker-1; run 12s");
     let picture = still(&history, Subject::Cluster, LAPTOP);
     let facts = texts_of(&picture, "fact replica");
@@ -130,7 +189,7 @@ fn a_record_travels_with_its_name_and_has_its_words_beside_the_wire() {
 
 #[test]
 fn an_acknowledged_record_stays_in_view_behind_newer_ones() {
-    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    let mut history = cluster(Mode::KRaft, 1, &with_partitions(2));
     let script = "link-delay broker-2 broker-1 1s; send producer-1 orders-0 - 1; run 500ms; \
         send producer-1 orders-0 - 9; run 5s";
     let beats = story(&mut history, "cluster", script);
@@ -157,7 +216,7 @@ fn a_larger_screen_shows_more_records() {
 #[test]
 fn a_backlog_lands_beside_the_records_that_it_will_push_out_of_view() {
     for size in [LAPTOP, PHONE] {
-        let mut history = cluster(Mode::KRaft, 1, SMALL);
+        let mut history = cluster(Mode::KRaft, 1, &with_partitions(2));
         play(&mut history, "send producer-1 orders-0 - 9; run 1s");
         let beats = story(&mut history, "cluster", "send producer-1 orders-0 - 16; run 1s");
         let beat = beats.iter().find(|beat| beat.kind == Kind::Append).unwrap();

@@ -7,7 +7,7 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::Mode;
-use kraftscope_scenes::{Form, Hit, Picture};
+use kraftscope_scenes::{Hit, Picture};
 use kraftscope_words::Sign;
 
 /// The script that cuts these servers off from the others.
@@ -42,18 +42,14 @@ fn five_controllers_split_into_named_sides_until_a_link_joins_them() {
     let draw = |history: &History| still(history, Subject::Quorum, &[Sign::MetadataLog]);
     let shows = |picture: &Picture, wanted: &str| texts(picture).iter().any(|(text, _)| *text == wanted);
     let picture = draw(&history);
-    assert!(shows(&picture, "↓ 2 of 5: no majority") && shows(&picture, "↑ 3 of 5: a majority"));
-    assert_eq!((count(&picture, "tear"), count(&picture, "cut")), (1, 0));
-    let tear = picture.items.iter().find(|item| item.key.starts_with("tear")).unwrap();
-    let Form::Curve(tear) = tear.shapes[0].form else { panic!("{tear:?}") };
-    for target in &picture.targets {
-        if let Hit::Node(node) = target.hit {
-            assert_eq!(target.area.y > tear.at(0.0).y, side.contains(&node), "{node}");
-        }
-    }
+    assert!(
+        shows(&picture, "#2 #5 · 2 of 5: no majority") && shows(&picture, "#1 #3 #4 · 3 of 5: a majority")
+    );
+    // Each of the two has lost both neighbours, and only the wires within a side remain.
+    assert_eq!(["tear", "cut", "link", "side ground"].map(|prefix| count(&picture, prefix)), [4, 0, 4, 2]);
 
     play(&mut history, "crash controller-1");
-    assert!(!shows(&draw(&history), "↑ 3 of 5: a majority"));
+    assert!(!shows(&draw(&history), "#1 #3 #4 · 3 of 5: a majority"));
     play(&mut history, "heal controller-2 controller-3");
     let picture = draw(&history);
     assert_eq!((count(&picture, "tear"), count(&picture, "cut")), (0, 5));
@@ -63,11 +59,12 @@ fn five_controllers_split_into_named_sides_until_a_link_joins_them() {
 fn racks_sites_and_tiles_are_torn_too() {
     let sites = "brokers 4; site east b1 b2 c1 c2; site west b3 b4 c3";
     let layouts: [(&str, &[u16], usize); 5] = [
-        (sites, &[3, 4], 1),
-        (sites, &[1], 2),
-        ("brokers 4; set broker.rack a,a,b,b", &[1, 2], 2),
-        ("brokers 3; set broker.rack a,b,c", &[2], 2),
-        ("brokers 12", &[4, 9], 2),
+        // The ring has two tears beside controller 3.
+        (sites, &[3, 4], 3),
+        (sites, &[1], 3),
+        ("brokers 4; set broker.rack a,a,b,b", &[1, 2], 3),
+        ("brokers 3; set broker.rack a,b,c", &[2], 4),
+        ("brokers 12", &[4, 9], 3),
     ];
     let mut findings = Findings::default();
     for (layout, brokers, tears) in layouts {

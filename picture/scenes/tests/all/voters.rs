@@ -1,4 +1,4 @@
-//! Each voter appears once, and an election can be read from the voters and their wires.
+//! Each voter has one seat in the ring, and an election can be read from the voters and their wires.
 
 use crate::checks::{DESKTOP, Findings, STAGE_SIZES};
 use crate::elections::{controller, items, shows, tally};
@@ -9,7 +9,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::{Form, Hit, Paint, Picture, Stage};
+use kraftscope_scenes::{Form, Hit, Item, Paint, Picture, Stage};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -24,8 +24,9 @@ fn frame(history: &mut History, beat: &Beat, size: (f64, f64), progress: f64) ->
 
 fn station(picture: &Picture, voter: NodeId) -> Rect {
     let own: Vec<_> = picture.targets.iter().filter(|target| target.hit == Hit::Node(voter)).collect();
-    assert_eq!(own.len(), 1, "{voter} appears once");
-    own[0].area
+    assert_eq!(own.iter().filter(|target| !target.label.is_empty()).count(), 1, "{voter} has one button");
+    // The last is its row.
+    own[..own.len() - 1].iter().map(|target| target.area).fold(own[0].area, Rect::union)
 }
 
 /// The area of the first shape of a voter's item.
@@ -55,7 +56,7 @@ fn each_of_three_rivals_has_a_tally_and_a_refusal_names_the_vote() {
     }
     for beat in [ballot, elected] {
         let picture = frame(&mut history, beat, DESKTOP, 1.0);
-        assert_eq!(tally(&picture, NodeId::controller(2)), "votes 1✕ 2✓ 3✕ 4✕ 5✕");
+        assert_eq!(tally(&picture, NodeId::controller(2)), "1✕ 2✓ 3✕ 4✕ 5✕");
         for item in items(&picture, "tally") {
             assert!(item.texts().all(|(_, text)| station(&picture, item.owner.unwrap()).encloses(&text)));
         }
@@ -77,7 +78,7 @@ fn the_first_record_travels_to_the_followers_before_a_majority_confirms_it() {
             [0.37, 1.0].map(|progress| frame(&mut history, beats.last().unwrap(), DESKTOP, progress));
         assert!(station(&early, leader).grow(30.0).contains(items(&early, "parcel")[0].shift));
         assert_eq!(tally(&early, leader).matches('✓').count(), 1);
-        assert!(tally(&last, leader).starts_with("confirmed"));
+        assert!(shows(&last, "confirmed"));
         assert_eq!(tally(&last, leader).matches('✓').count(), count / 2 + 1);
         assert!(
             items(&last, "wire").iter().any(|label| label.texts().any(|(text, _)| text.starts_with("Here")))
@@ -99,7 +100,7 @@ fn a_click_on_a_wire_selects_the_link_between_its_rings() {
                     .iter()
                     .any(|end| (end.distance(ring.middle()) - ring.w / 2.0).abs() < 5.0)
             };
-            let hit = picture.hit(path.at(0.5)).map(|target| target.hit);
+            let hit = picture.hit(path.at(if count == 4 { 0.3 } else { 0.5 })).map(|target| target.hit);
             assert!(
                 matches!(hit, Some(Hit::Link(a, b)) if touches(a) && touches(b)),
                 "{}: {hit:?}",
@@ -126,22 +127,35 @@ fn figures_keep_their_size_while_the_network_is_split_and_the_logs_drift_apart()
 }
 
 #[test]
-fn five_logs_are_one_line_until_they_differ_and_no_voter_moves() {
-    let mut history = quorum(5);
-    let leader = controller(&history);
-    play(&mut history, &format!("run 2200ms; crash {leader}"));
-    let last = history.sim().view(0).controllers[0].log.end.0 - 1;
-    let agreeing = still(&history, Subject::Quorum, &[]);
-    assert!(shows(&agreeing, "All logs agree") && shows(&agreeing, &format!("offset {last}")));
-    assert!(items(&agreeing, "shelf").is_empty() && items(&agreeing, "record").is_empty());
-
-    play(&mut history, "until note ControllerActivated");
-    let differing = still(&history, Subject::Quorum, &[]);
-    assert!(!shows(&differing, "All logs agree"));
-    assert_eq!(items(&differing, "shelf").len(), 5);
-    for voter in (1..=5).map(NodeId::controller) {
-        assert_eq!(station(&agreeing, voter), station(&differing, voter));
+fn the_logs_are_aligned_beside_the_ring_and_nothing_moves_during_an_election() {
+    for count in [3, 5, 7] {
+        let mut history = quorum(count);
+        let leader = controller(&history);
+        play(&mut history, &format!("run 2200ms; crash {leader}"));
+        let before = still(&history, Subject::Quorum, &[]);
+        play(&mut history, "until note ControllerActivated");
+        let after = still(&history, Subject::Quorum, &[]);
+        let first = outline(&after, "shelf", NodeId::controller(1));
+        for voter in (1..=count as u16).map(NodeId::controller) {
+            let [dial, shelf] = ["dial", "shelf"].map(|item| outline(&after, item, voter));
+            assert_eq!(station(&before, voter), station(&after, voter));
+            assert_eq!(outline(&before, "shelf", voter), shelf);
+            assert!(dial.right() < first.x && (shelf.x, shelf.w) == (first.x, first.w), "{voter} of {count}");
+        }
     }
+}
+
+#[test]
+fn a_metadata_record_says_what_it_decides_and_no_ops_are_folded() {
+    let mut history = cluster(Mode::KRaft, 1, "brokers 2; topic orders replicas 2 first-broker 1");
+    play(&mut history, "crash broker-1; run 15s");
+    let picture = still(&history, Subject::Quorum, &[]);
+    let records = items(&picture, "record controller-1");
+    let words = |item: &&Item| item.texts().map(|(text, _)| text).collect::<Vec<_>>().join(" ");
+    let said: Vec<String> = records.iter().map(words).collect();
+    assert!(said.iter().any(|text| text == "e1 broker 2 leads orders-0"), "{said:?}");
+    // Only the last no-op has a place of its own.
+    assert_eq!(said.iter().filter(|text| *text == "e1").count(), 1, "{said:?}");
 }
 
 #[test]

@@ -109,7 +109,7 @@ fn record(canvas: &Canvas<'_>, cell: &CellView, route: Route) -> Option<(f64, Ve
     };
     match canvas.stage.subject {
         _ if canvas.narrow || canvas.cells.is_empty() => None,
-        Subject::Cluster => {
+        Subject::Cluster if canvas.partition.is_none() => {
             let text = if canvas.has_small_records {
                 cell.offset.to_string()
             } else {
@@ -118,7 +118,7 @@ fn record(canvas: &Canvas<'_>, cell: &CellView, route: Route) -> Option<(f64, Ve
             let area = Rect::around(centre, area(&text).w, SIGN);
             Some((area.w, parts::record(canvas, area, cell, Look::default())))
         }
-        Subject::Partition(_) if !cell.value.is_empty() => {
+        Subject::Cluster | Subject::Partition(_) if !cell.value.is_empty() => {
             let value = record_value(canvas.stage, cell);
             let area = area(&value);
             let room = 2.0 * ((1.0 - route.exit) * route.path.length());

@@ -1,9 +1,7 @@
-//! A broker as the header of a column or as a tile: its figure, its session, its name, its status and its limits.
+//! A broker at the head of a row or as a tile: its figure, its session, its name, its status and its limits.
 
-use super::header::{Header, ring_size};
 use super::legend::Entry;
 use super::phrase::{Phrase, advance, align_right};
-use super::replica::Role;
 use super::state::State;
 use super::{Drawing, LINE, NAME, describe, links, slot, squares};
 use crate::geometry::Rect;
@@ -11,9 +9,9 @@ use crate::parts::canvas::Canvas;
 use crate::parts::card::cut_figure;
 use crate::parts::figure::Rank;
 use crate::parts::slots::Align;
-use crate::parts::{self, gauges, ground, sites};
+use crate::parts::{self, gauges, ground};
 use crate::picture::icons::HEXAGON;
-use crate::picture::layout::{Fonts, space, stroke};
+use crate::picture::layout::{space, stroke};
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
 use crate::state::servers;
 use kraftscope_core::time::Span;
@@ -21,8 +19,9 @@ use kraftscope_core::view::{BrokerPhase, BrokerView, Health};
 
 /// The height that a gauge adds to a header.
 const GAUGE: f64 = 2.0 * LINE + space::SNUG;
-/// From this size, a figure has a large name.
-const LARGE_FIGURE: f64 = 40.0;
+/// The diameter of the session ring, as a part of the figure's size and at least.
+const RING_SHARE: f64 = 0.72;
+const MIN_RING: f64 = 17.0;
 /// The sizes of the figure in a tile, and in a small one.
 const TILE_FIGURE: f64 = 25.0;
 const SMALL_TILE_FIGURE: f64 = 22.0;
@@ -53,6 +52,11 @@ pub(super) struct TileContent {
 pub(super) fn gauge_height(state: &State<'_>) -> f64 {
     let has_gauges = state.view.brokers.iter().any(|broker| state.scene.has_gauges(broker.id));
     if has_gauges { GAUGE } else { 0.0 }
+}
+
+/// The diameter of the ring beside a figure of this size.
+pub(super) fn ring_size(figure: f64) -> f64 {
+    (figure * RING_SHARE).round().max(MIN_RING)
 }
 
 /// A time with a fixed number of decimals, so that its width holds still while it counts.
@@ -106,7 +110,7 @@ fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Optio
     Some(Phrase::new(texts, Paint::Bad))
 }
 
-fn status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
+pub(super) fn status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let mut phrase = problem(state, canvas, broker).unwrap_or_else(|| {
         if state.scene.is_peer(broker.id) {
             return Phrase::contact(state.scene, broker.id);
@@ -135,16 +139,16 @@ fn status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase
 }
 
 /// Draws the broker's figure in `square`, and makes `area` its target.
-fn figure(
+pub(super) fn figure(
     state: &State<'_>,
     drawing: &mut Drawing<'_>,
     broker: &BrokerView,
     status: &Phrase,
     [area, square]: [Rect; 2],
 ) {
-    let mut rank = if drawing.crowns_brokers { rank(state, broker) } else { Rank::Plain };
+    let mut rank = Rank::Plain;
     // A dense layout may have no room to say that a running broker is fenced.
-    if rank == Rank::Plain && broker.fenced && broker.health == Health::Up && !drawing.frame.is_spacious {
+    if broker.fenced && broker.health == Health::Up && !drawing.frame.is_spacious {
         rank = Rank::Standby;
         drawing.legend.note(Entry::Fenced(match state.view.ensemble {
             Some(_) => "legend.no-session",
@@ -168,58 +172,24 @@ fn figure(
     }
 }
 
-/// The rank of a broker's replica in the only row.
-fn rank(state: &State<'_>, broker: &BrokerView) -> Rank {
-    let row = &state.rows[0];
-    let copy = row.view.copies.iter().find(|copy| copy.broker == broker.id);
-    copy.map_or(Rank::Plain, |copy| Role::of(state, row, copy).rank())
-}
-
-fn ring(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, square: Rect) -> Vec<Shape> {
+pub(super) fn ring(
+    state: &State<'_>,
+    canvas: &mut Canvas<'_>,
+    broker: &BrokerView,
+    square: Rect,
+) -> Vec<Shape> {
     // While no controller keeps the sessions, a ring is empty although its session has not expired.
     let without_session = if broker.fenced { 0.0 } else { f64::EPSILON };
     let left = parts::session_left(state.scene, broker.id).unwrap_or(without_session);
     parts::vitals(canvas, broker.id, broker.health, square.middle(), square.w / 2.0 - 1.0, Some(left))
 }
 
-fn name(canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
+pub(super) fn name(canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let ink = if broker.health == Health::Down { Paint::Quiet } else { Paint::Ink };
     Phrase::server(canvas.name(broker.id), ink)
 }
 
-/// The header of a column, with a port on its ring.
-pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &BrokerView, mut area: Rect) {
-    let gauge_area = area.cut_bottom(gauge_height(state));
-    let header = Header::arrange(area, state.rows.len() == 1);
-    let status = status(state, &drawing.canvas, broker);
-    drawing.crowns_brokers = header.is_crowned;
-    let body = Rect { h: header.body.h + gauge_area.h, ..header.body };
-    figure(state, drawing, broker, &status, [body, header.figure]);
-    drawing.grid.ports.push((broker.id, header.ring.at(0.5, 0.0)));
-    let canvas = &mut drawing.canvas;
-    let mut shapes = ring(state, canvas, broker, header.ring);
-    let rack = sites::other_rack(state.view, broker.id);
-    let place = |text: Shape, line: Rect| {
-        if header.is_centred { text.moved_to(line.middle()).centred() } else { text }
-    };
-    let mut title = header.name;
-    let size = if header.figure.w >= LARGE_FIGURE { Fonts::WIDE.name } else { NAME };
-    let name = name(canvas, broker).heading(title, size);
-    advance(&mut title, &name, space::NORMAL);
-    if let Some(rack) = rack {
-        let texts = [rack.to_string(), sites::short(state.view, rack)]
-            .map(|name| canvas.stage.count("site.rack", name));
-        shapes
-            .extend([name, align_right(Phrase::new(texts, Paint::Warning).optional().regular(title), title)]);
-    } else {
-        shapes.push(place(name, header.name));
-    }
-    shapes.push(place(status.status(header.status), header.status));
-    canvas.add(format!("broker {}", broker.id), Layer::Body, Some(broker.id), shapes);
-    gauge(state, canvas, broker, gauge_area.inset(header.ring.x.min(header.status.x) - area.x, 0.0));
-}
-
-fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut area: Rect) {
+pub(super) fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut area: Rect) {
     if let Some(disks) = gauges::two_disks(state.scene, canvas, broker.id) {
         let shapes = disks.map(|disk| {
             let paint = if disk.paint == Paint::Bad { Paint::Bad } else { Paint::Quiet };
@@ -243,8 +213,8 @@ fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut ar
     canvas.add(format!("{GAUGE_KEY} {} {}", broker.id, gauge.key), Layer::Record, Some(broker.id), shapes);
 }
 
-/// A tile has no gauge, so its status reports a limit that it is close to.
-fn tile_status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
+/// Where a broker has no gauge, its status reports a limit that it is close to.
+pub(super) fn brief_status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let status = status(state, canvas, broker);
     match gauges::most_urgent(state.scene, canvas, broker.id) {
         Some(gauge) if status.paint != Paint::Bad && matches!(gauge.paint, Paint::Bad | Paint::Warning) => {
@@ -262,13 +232,13 @@ pub(super) fn tile(
     area: Rect,
     content: TileContent,
 ) -> Rect {
-    let status = tile_status(state, &drawing.canvas, broker).optional();
+    let status = brief_status(state, &drawing.canvas, broker).optional();
     let is_small = area.w < USUAL_TILE_WIDTH || area.h < USUAL_TILE_HEIGHT;
     let size = if is_small { SMALL_TILE_FIGURE } else { TILE_FIGURE };
     let mut rest = area.inset(if is_small { space::TIGHT } else { space::NORMAL }, 0.0);
     let mut title = rest.cut_top(if is_small { SMALL_TILE_TITLE.min(area.h) } else { TILE_TITLE });
     let mut shapes = Vec::new();
-    let diameter = ring_size(size);
+    let diameter = MIN_RING;
     let mut port = title.at(0.0, 0.5).by(size / 2.0, -size / 2.0);
     if title.w >= diameter + size {
         let square = cut_figure(&mut title, diameter);

@@ -15,7 +15,7 @@ use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::partitions::high_watermark;
 use crate::text::width_of;
 use kraftscope_core::config::Acks;
-use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
 use kraftscope_words::Sign;
 
@@ -23,7 +23,7 @@ use kraftscope_words::Sign;
 pub(super) const LINES_WITH_ACKS: usize = 3;
 
 /// The sizes of a disc above the name, beside two lines, and on the line of the name.
-pub(super) const LARGE_DISC: f64 = 52.0;
+const LARGE_DISC: f64 = 52.0;
 const DISC: f64 = 34.0;
 const SMALL_DISC: f64 = 22.0;
 /// From this width, a client below the rows has its disc beside both lines.
@@ -37,7 +37,8 @@ pub(super) enum Pose {
     /// Above the words, which are centred.
     Stacked,
     /// At the end of the name's line that faces the rows.
-    BesideRows,
+    LeftOfRows,
+    RightOfRows,
     /// Before the words.
     BelowRows,
 }
@@ -56,7 +57,6 @@ struct Card {
 pub(super) struct Detail {
     /// The number of lines below the name.
     pub(super) lines: usize,
-    pub(super) names_site: bool,
     pub(super) pose: Pose,
 }
 
@@ -66,7 +66,7 @@ pub(super) fn height(lines: usize, pose: Pose) -> f64 {
 }
 
 /// Returns the square of the disc, the line of the name, and the area of the other lines.
-fn arrange(id: NodeId, mut area: Rect, pose: Pose) -> [Rect; 3] {
+fn arrange(mut area: Rect, pose: Pose) -> [Rect; 3] {
     let mut disc = None;
     if pose == Pose::Stacked {
         disc = Some(Rect::around(area.cut_top(LARGE_DISC).middle(), LARGE_DISC, LARGE_DISC));
@@ -76,7 +76,7 @@ fn arrange(id: NodeId, mut area: Rect, pose: Pose) -> [Rect; 3] {
     let mut rest = area.inset(space::HAIR, space::TIGHT);
     let mut title = rest.cut_top(LINE);
     let disc = disc.unwrap_or_else(|| {
-        let square = if pose == Pose::BesideRows && id.kind() == NodeKind::Producer {
+        let square = if pose == Pose::LeftOfRows {
             Rect::around(
                 title.cut_right(SMALL_DISC + space::TIGHT).middle().by(space::TIGHT, 0.0),
                 SMALL_DISC,
@@ -98,7 +98,7 @@ pub(super) fn draw(
     area: Rect,
     mut detail: Detail,
 ) -> Rect {
-    let [disc, mut title, mut rest] = arrange(id, area, detail.pose);
+    let [disc, mut title, mut rest] = arrange(area, detail.pose);
     let view = state.view;
     let canvas = &mut drawing.canvas;
     let has_button = state.scene.insight(id).has_send_button;
@@ -120,9 +120,7 @@ pub(super) fn draw(
         card.description = describe::client(canvas, canvas.name(id), &card.lines, &[]);
     }
     let mut names = Vec::new();
-    if detail.names_site
-        && let Some(site) = view.site_of(id)
-    {
+    if let Some(site) = view.site_of(id) {
         names.push(format!("{} · {}", card.name, sites::short(view, site.name)));
     }
     // A disc on the name's line leaves less width for the name.
@@ -134,11 +132,11 @@ pub(super) fn draw(
     let figure = Figure::of(state.scene, id, card.health);
     Figure { is_isolated: state.is_isolated(id), ..figure }.draw(canvas, id, disc);
     let is_stacked = detail.pose == Pose::Stacked;
-    let is_mirrored = detail.pose == Pose::BesideRows && id.kind() == NodeKind::Producer;
+    let is_mirrored = detail.pose == Pose::LeftOfRows;
     let place = |text: Shape, line: Rect| match detail.pose {
         Pose::Stacked => text.moved_to(line.middle()).centred(),
         _ if is_mirrored => align_right(text, line),
-        Pose::BesideRows | Pose::BelowRows => text,
+        _ => text,
     };
     let name = place(Phrase::new(names, paint).heading(title, size), title);
     // Only a name that starts its line leaves room for `acks`.

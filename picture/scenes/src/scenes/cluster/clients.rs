@@ -1,4 +1,4 @@
-//! Producers left of the rows and consumers right of them or, if width is short, both below them.
+//! The clients beside the rows or, if width is short, below them.
 
 use super::client::{self, Detail, Pose};
 use super::frame::{Frame, Slots};
@@ -30,10 +30,6 @@ const COUNT_WIDTH: f64 = 36.0;
 /// Where the clients are, relative to the rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Placement {
-    /// The only producer is left of the only row's name. It is level with the gutter, so it needs no bus.
-    Level,
-    /// The only producer is above the names of the rows, which leaves more width for the logs.
-    Corner,
     Beside,
     Below,
 }
@@ -50,8 +46,8 @@ struct Column {
     area: Rect,
     /// The x of their bus.
     bus: f64,
-    /// The y of the disc of a client that is alone.
-    level: Option<f64>,
+    /// Where they are if it is higher than they are: 0 at its top, and 1 at its bottom.
+    align: f64,
     /// The most lines below a name.
     max_lines: usize,
     pose: Pose,
@@ -64,8 +60,6 @@ struct Shelf {
     area: Rect,
     /// The number of clients that are left out.
     omitted: usize,
-    /// The x of a bus within their site, so that their messages stay there.
-    site_bus: Option<f64>,
 }
 
 impl Shelf {
@@ -98,11 +92,7 @@ fn pick(state: &State<'_>, mut clients: Vec<Client>, count: usize) -> Vec<Client
 pub(super) fn area_between(state: &State<'_>, frame: Frame, placement: Placement) -> Rect {
     let width = frame.spacing.bus + if placement == Placement::Below { 0.0 } else { WIDTH_BESIDE };
     let mut area = frame.content();
-    if placement == Placement::Level {
-        area.cut_left(WIDTH_BESIDE);
-    } else if placement != Placement::Corner {
-        area.cut_left(if state.view.producers.is_empty() { space::LOOSE } else { width });
-    }
+    area.cut_left(if state.view.producers.is_empty() { space::LOOSE } else { width });
     area.cut_right(if state.view.consumers.is_empty() { space::LOOSE } else { width });
     area
 }
@@ -113,37 +103,10 @@ fn bus(frame: Frame, rows: Rect, client: NodeId) -> f64 {
     if client.kind() == NodeKind::Producer { buses.x } else { buses.right() }
 }
 
-/// Whether any client is in a site.
-pub(super) fn have_sites(state: &State<'_>) -> bool {
-    state.view.sites.iter().flat_map(|site| &site.nodes).any(|node| node.is_client())
-}
-
-/// Whether the clients are drawn in the panels of their sites.
-pub(super) fn fit_sites(state: &State<'_>, frame: Frame, rows: Rect, sites: &[Rect]) -> bool {
-    shelves_in_sites(state, frame, rows, sites).is_some()
-}
-
-/// A shelf in each site and one left of them for clients without a site, if all clients fit there.
-fn shelves_in_sites(state: &State<'_>, frame: Frame, rows: Rect, sites: &[Rect]) -> Option<Vec<Shelf>> {
-    if !have_sites(state) {
-        return None;
-    }
-    let outside = Rect { w: (sites.first()?.x - rows.x - space::WIDE).max(0.0), ..rows };
-    let names = state.view.sites.iter().map(|site| Some(site.name));
-    let mut shelves = Vec::new();
-    for (name, span) in names.zip(sites).chain([(None, &outside)]) {
-        let mut clients = sides(state).concat();
-        clients.retain(|client| state.view.site_of(client.id).map(|site| site.name) == name);
-        if extent(clients.len(), MIN_WIDTH, GAP) > span.w {
-            return None;
-        }
-        let area = Rect { w: extent(clients.len(), MAX_WIDTH, GAP).min(span.w), ..*span };
-        // On a phone the titles of the rows lie across the sites.
-        let site_bus =
-            (name.is_some() && !frame.is_narrow).then_some(span.x - frame.spacing.site_padding / 2.0);
-        shelves.push(Shelf { clients, area, omitted: 0, site_bus });
-    }
-    Some(shelves)
+/// The width that the clients need right of the rows.
+pub(super) fn width_right(state: &State<'_>, placement: Placement) -> f64 {
+    let has_clients = !state.view.producers.is_empty() || !state.view.consumers.is_empty();
+    if placement == Placement::Beside && has_clients { WIDTH_BESIDE } else { 0.0 }
 }
 
 /// A shelf of producers and one of consumers, each as near to its bus as the other allows.
@@ -165,7 +128,6 @@ fn shelves_by_kind(state: &State<'_>, frame: Frame, rows: Rect) -> Vec<Shelf> {
         omitted: all.len() - count,
         clients: pick(state, all, count),
         area,
-        site_bus: None,
     };
     vec![
         shelf(producers, left_count, line.cut_left(extent(left_count, card_width, GAP))),
@@ -174,9 +136,8 @@ fn shelves_by_kind(state: &State<'_>, frame: Frame, rows: Rect) -> Vec<Shelf> {
 }
 
 /// The height that the clients need below the rows, with their gutter and their slots.
-pub(super) fn height_below(state: &State<'_>, frame: Frame, rows: Rect, sites: &[Rect]) -> f64 {
-    let shelves =
-        shelves_in_sites(state, frame, rows, sites).unwrap_or_else(|| shelves_by_kind(state, frame, rows));
+pub(super) fn height_below(state: &State<'_>, frame: Frame, rows: Rect) -> f64 {
+    let shelves = shelves_by_kind(state, frame, rows);
     let has_groups = state.view.consumers.iter().any(|client| client.group.is_some());
     let caption = if has_groups { CAPTION } else { 0.0 };
     let heights = shelves.iter().flat_map(Shelf::cards).map(|(_, card)| {
@@ -187,17 +148,15 @@ pub(super) fn height_below(state: &State<'_>, frame: Frame, rows: Rect, sites: &
     heights.fold(0.0, f64::max) + space::HAIR
 }
 
-/// Draws the clients below `rows`, within the columns of their `sites` if all fit there.
-pub(super) fn draw_below(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect, sites: &[Rect]) {
+/// Draws the clients below `rows`.
+pub(super) fn draw_below(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect) {
     let frame = drawing.frame;
-    let in_sites = shelves_in_sites(state, frame, rows, sites);
-    let detail = Detail { lines: 1, names_site: in_sites.is_none(), pose: Pose::BelowRows };
-    for mut shelf in in_sites.unwrap_or_else(|| shelves_by_kind(state, frame, rows)) {
+    let detail = Detail { lines: 1, pose: Pose::BelowRows };
+    for mut shelf in shelves_by_kind(state, frame, rows) {
         shelf.area.y = rows.bottom() + frame.spacing.gutter;
         shelf.area.h = client::height(detail.lines, detail.pose);
         for (Client { id, group }, card) in shelf.cards() {
-            let bus = shelf.site_bus.unwrap_or(bus(frame, rows, id));
-            draw_client(state, drawing, id, card, bus, detail);
+            draw_client(state, drawing, id, card, bus(frame, rows, id), detail);
             if let Some(group) = group {
                 let line = Rect { y: card.bottom() + space::HAIR, h: CAPTION, ..card };
                 let name = group_name(state, &mut drawing.canvas, group, line, detail.pose);
@@ -217,7 +176,7 @@ pub(super) fn min_height_beside(state: &State<'_>, frame: Frame) -> f64 {
     sides(state)
         .iter()
         .zip([producer_lines(state), USUAL_LINES])
-        .map(|(side, lines)| column_height(frame, side, side.len().min(1), lines, Pose::BesideRows))
+        .map(|(side, lines)| column_height(frame, side, side.len().min(1), lines, Pose::RightOfRows))
         .fold(0.0, f64::max)
 }
 
@@ -243,64 +202,58 @@ fn column_height(frame: Frame, all: &[Client], count: usize, lines: usize, pose:
     count as f64 * (client::height(lines, pose) + gap_beside(frame)) + captions as f64 * CAPTION
 }
 
-/// A client that has its side to itself has its disc at the height `level`, if there is one.
-pub(super) fn draw_beside(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect, level: Option<f64>) {
-    let gap = if level.is_some() { 0.0 } else { drawing.frame.spacing.bus };
-    let left = Rect { x: rows.x - gap - WIDTH_BESIDE, w: WIDTH_BESIDE, ..rows };
-    draw_sides(state, drawing, [left, rows], level);
-}
-
-/// Draws the producers in the area `left`, and the consumers right of the `rows`.
-pub(super) fn draw_sides(
-    state: &State<'_>,
-    drawing: &mut Drawing<'_>,
-    [left, rows]: [Rect; 2],
-    level: Option<f64>,
-) {
-    let [producers, consumers] = sides(state);
-    let bus = drawing.frame.spacing.bus;
-    // A transaction or a real client's reply takes another line.
+/// The most lines below a producer's name. A transaction or a real client's reply takes another one.
+fn max_producer_lines(state: &State<'_>) -> usize {
     let has_more =
         state.view.producers.iter().any(|client| client.transaction.is_some() || client.outside.is_some());
-    let max_lines = producer_lines(state) + usize::from(has_more);
-    // A large disc never takes the place of a client or of a fact, and both sides have the same size.
-    let has_room = |side: &[Client], lines| {
-        column_height(drawing.frame, side, side.len(), lines, Pose::Stacked) <= left.h
+    producer_lines(state) + usize::from(has_more)
+}
+
+/// Draws the producers left of a row, and the consumers right of it.
+pub(super) fn draw_beside(state: &State<'_>, drawing: &mut Drawing<'_>, row: Rect) {
+    let [producers, consumers] = sides(state);
+    let bus = drawing.frame.spacing.bus;
+    let [left, right] =
+        [row.x - bus - WIDTH_BESIDE, row.right() + bus].map(|x| Rect { x, w: WIDTH_BESIDE, ..row });
+    let max_lines = max_producer_lines(state);
+    let column = Column { area: left, bus: row.x - bus / 2.0, align: 0.5, max_lines, pose: Pose::LeftOfRows };
+    draw_column(state, drawing, producers, column);
+    let bus = row.right() + bus / 2.0;
+    let column = Column { area: right, bus, align: 0.5, max_lines: USUAL_LINES, pose: Pose::RightOfRows };
+    draw_column(state, drawing, consumers, column);
+}
+
+/// Draws the producers in the upper corner right of the `rows`, and the consumers in the lower one.
+pub(super) fn draw_right(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect) {
+    let [producers, consumers] = sides(state);
+    let frame = drawing.frame;
+    let bus = rows.right() + frame.spacing.bus / 2.0;
+    let mut area = Rect { x: rows.right() + frame.spacing.bus, w: WIDTH_BESIDE, ..frame.content() };
+    let max_lines = max_producer_lines(state);
+    let heights = |pose| {
+        [(&producers, max_lines), (&consumers, USUAL_LINES)]
+            .map(|(side, lines)| column_height(frame, side, side.len(), lines, pose))
     };
-    let pose = if has_room(&producers, max_lines) && has_room(&consumers, USUAL_LINES) {
-        Pose::Stacked
-    } else {
-        Pose::BesideRows
-    };
-    draw_column(
-        state,
-        drawing,
-        producers,
-        Column { area: left, bus: left.right() + bus / 2.0, level, max_lines, pose },
-    );
-    let area = Rect { x: rows.right() + bus, w: WIDTH_BESIDE, y: left.y, h: rows.bottom() - left.y };
-    draw_column(
-        state,
-        drawing,
-        consumers,
-        Column { area, bus: area.x - bus / 2.0, level, max_lines: USUAL_LINES, pose },
-    );
+    // A large disc never takes the place of a client or of a fact.
+    let pose =
+        if heights(Pose::Stacked).iter().sum::<f64>() <= area.h { Pose::Stacked } else { Pose::RightOfRows };
+    let [upper, lower] = heights(pose);
+    let least =
+        [&producers, &consumers].map(|side| column_height(frame, side, side.len().min(1), USUAL_LINES, pose));
+    let share = (area.h * upper / (upper + lower).max(1.0)).min(area.h - least[1]).max(least[0]);
+    let upper = area.cut_top(share);
+    draw_column(state, drawing, producers, Column { area: upper, bus, align: 0.0, max_lines, pose });
+    draw_column(state, drawing, consumers, Column { area, bus, align: 1.0, max_lines: USUAL_LINES, pose });
 }
 
 fn draw_column(state: &State<'_>, drawing: &mut Drawing<'_>, all: Vec<Client>, column: Column) {
-    let Column { area, bus, level, max_lines, pose } = column;
+    let Column { area, bus, align, max_lines, pose } = column;
     let frame = drawing.frame;
     let height = |count, lines| column_height(frame, &all, count, lines, pose);
     let count = (1..=all.len()).rfind(|count| height(*count, 1) <= area.h).unwrap_or(all.len().min(1));
     let lines = (1..=max_lines).rfind(|lines| height(count, *lines) <= area.h).unwrap_or(1);
-    let mut rest = Rect::around(area.middle(), area.w, height(count, lines));
-    if frame.is_spacious {
-        rest.y = area.y;
-    }
-    if let (Some(level), [only]) = (level, &all[..]) {
-        let top = level - client::LARGE_DISC / 2.0 - if only.group.is_some() { CAPTION } else { 0.0 };
-        rest.y = top.min(frame.content().bottom() - rest.h);
-    }
+    let mut rest =
+        Rect { y: area.y + (area.h - height(count, lines)) * align, h: height(count, lines), ..area };
     draw_omitted(&mut drawing.canvas, all.len() - count, rest.cut_bottom(CAPTION));
     for members in pick(state, all, count).chunk_by(|a, b| a.group == b.group) {
         if let Some(group) = members[0].group {
@@ -311,7 +264,7 @@ fn draw_column(state: &State<'_>, drawing: &mut Drawing<'_>, all: Vec<Client>, c
         for member in members {
             let card = rest.cut_top(client::height(lines, pose));
             rest.cut_top(gap_beside(frame));
-            draw_client(state, drawing, member.id, card, bus, Detail { lines, names_site: true, pose });
+            draw_client(state, drawing, member.id, card, bus, Detail { lines, pose });
         }
     }
 }

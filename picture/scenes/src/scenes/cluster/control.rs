@@ -1,19 +1,20 @@
-//! The band at the top: the KRaft controllers, or the ZooKeeper servers and their znodes.
+//! The band above the tiles: the KRaft controllers, or the ZooKeeper servers and their znodes.
 
 use super::frame::{Frame, Slots};
 use super::phrase::{Phrase, advance, align_right};
 use super::state::State;
-use super::{Drawing, FONTS, LINE, describe, server};
+use super::{Drawing, FONTS, LINE, SMALL, describe, server};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
+use crate::parts::facts::Fact;
 use crate::parts::ground::{self, Membership};
 use crate::parts::second_hand;
 use crate::parts::slots::Align;
 use crate::picture::layout::{extent, space};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::scenes::control::majority;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::sort::Order;
 use kraftscope_core::view::{EnsembleView, Health};
 use kraftscope_core::znode::Path;
 
@@ -45,10 +46,7 @@ impl Band {
         sites: &[Rect],
     ) -> Band {
         let mut servers = Vec::new();
-        let mut spread = |mut nodes: Vec<NodeId>, span: Rect| {
-            if let Some(sides) = state.sorted_sides() {
-                nodes.order_by(|node| (sides.larger.contains(node), *node));
-            }
+        let mut spread = |nodes: Vec<NodeId>, span: Rect| {
             let width = extent(nodes.len(), MAX_SERVER_WIDTH, PADDING).min(span.w);
             let cards = Rect::around(span.middle(), width, span.h).columns(nodes.len(), PADDING);
             servers.extend(nodes.into_iter().zip(cards));
@@ -60,14 +58,6 @@ impl Band {
             state.servers().filter(|node| state.view.site_of(*node).is_none()).collect(),
             area.inset(PADDING, 0.0),
         );
-        let tear = servers.windows(2).position(|pair| state.is_torn(pair[0].0, pair[1].0));
-        if !frame.is_narrow
-            && state.sorted_sides().is_some()
-            && let Some(left) = tear
-        {
-            servers[left].1.cut_right(space::SNUG);
-            servers[left + 1].1.cut_left(space::SNUG);
-        }
         if !state.has_sites() {
             let min_width = if state.view.ensemble.is_some() { ZNODES_WIDTH } else { 0.0 };
             let width = (extent(servers.len(), MAX_SERVER_WIDTH, PADDING) + 2.0 * END).max(min_width);
@@ -88,7 +78,7 @@ impl Band {
     }
 
     /// The areas of the servers in a band that starts at `top`, from left to right.
-    pub(super) fn cards(&self, top: f64) -> Vec<(NodeId, Rect)> {
+    fn cards(&self, top: f64) -> Vec<(NodeId, Rect)> {
         let y = top + PADDING + self.heading_height;
         self.servers.iter().map(|(node, card)| (*node, Rect { y, h: self.server_height, ..*card })).collect()
     }
@@ -135,24 +125,9 @@ impl Band {
 /// The name of the control plane, and whether a majority is left.
 fn title(state: &State<'_>, canvas: &Canvas<'_>) -> [Phrase; 2] {
     let view = state.view;
-    let voters =
-        view.controllers.iter().filter(|server| server.voter).map(|server| (server.id, server.health));
-    let voters = voters.chain(view.zookeepers.iter().map(|server| (server.id, server.health)));
-    let count = voters.clone().count();
-    let up = voters.filter(|(_, health)| *health == Health::Up).map(|(id, _)| id);
-    // The most votes that any one of them can collect.
-    let running =
-        up.clone().map(|id| up.clone().filter(|other| !state.is_cut(id, *other)).count()).max().unwrap_or(0);
-    let args = [("n", running.to_string()), ("of", count.to_string())];
-    let majority = match running {
-        _ if running == count || state.scene.belief.is_some() => Phrase::new([], Paint::Ok),
-        // The title is next to the smaller side of a split.
-        _ if 2 * running > count && state.sorted_sides().is_some() => Phrase::new([], Paint::Ok),
-        _ if 2 * running > count => Phrase::new([canvas.stage.fill("cluster.majority", &args)], Paint::Ok),
-        _ => Phrase::new(
-            [canvas.stage.fill("row.no-majority", &args), canvas.stage.text("no-majority")],
-            Paint::Bad,
-        ),
+    let majority = match majority(state.scene) {
+        Some(fact) => Phrase::new([fact.text.clone(), fact.wording(0.0, SMALL).to_owned()], fact.paint),
+        None => Phrase::new([], Paint::Ok),
     };
     let name = match view.ensemble {
         Some(_) => Phrase::new(["ZooKeeper".to_owned()], Paint::ZooKeeper),
@@ -215,14 +190,26 @@ fn znodes(state: &State<'_>, canvas: &Canvas<'_>, ensemble: &EnsembleView) -> Ve
     znodes
 }
 
+fn znode_text(canvas: &Canvas<'_>, path: Path, value: &Phrase) -> String {
+    match value.whole() {
+        "" => path.to_string(),
+        value => canvas.stage.fill("named", &[("node", path.to_string()), ("label", value.to_owned())]),
+    }
+}
+
+/// The znodes, for the heading of a ring.
+pub(super) fn znode_facts(state: &State<'_>, canvas: &Canvas<'_>) -> Vec<Fact> {
+    if state.scene.is_seen_by_client() {
+        return Vec::new();
+    }
+    let all = state.view.ensemble.iter().flat_map(|ensemble| znodes(state, canvas, ensemble));
+    all.map(|(path, value)| Fact::new(znode_text(canvas, path, &value), value.paint)).collect()
+}
+
 /// Draws as many znodes as fit on this line.
 fn draw_znodes(state: &State<'_>, canvas: &mut Canvas<'_>, ensemble: &EnsembleView, mut line: Rect) {
     for (path, value) in znodes(state, canvas, ensemble) {
-        let text = match value.whole() {
-            "" => path.to_string(),
-            value => canvas.stage.fill("named", &[("node", path.to_string()), ("label", value.to_owned())]),
-        };
-        let text = Phrase::new([text], value.paint).optional().regular(line);
+        let text = Phrase::new([znode_text(canvas, path, &value)], value.paint).optional().regular(line);
         if text.text_area().is_none() {
             return;
         }

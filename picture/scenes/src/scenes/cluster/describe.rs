@@ -64,7 +64,7 @@ fn quorum_member(
     )
 }
 
-pub(super) fn controller(canvas: &Canvas<'_>, server: &ControllerView) -> String {
+pub(crate) fn controller(canvas: &Canvas<'_>, server: &ControllerView) -> String {
     let state = quorum_member(
         canvas,
         "say.controller",
@@ -81,7 +81,7 @@ pub(super) fn controller(canvas: &Canvas<'_>, server: &ControllerView) -> String
     join([state.as_str(), &active, &votes])
 }
 
-pub(super) fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> String {
+pub(crate) fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> String {
     quorum_member(
         canvas,
         "say.zookeeper",

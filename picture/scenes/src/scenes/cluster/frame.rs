@@ -32,12 +32,11 @@ pub(super) struct Spacing {
     pub(super) bus: f64,
     /// The least height of the tracks above a row or above the clients.
     pub(super) gutter: f64,
-    /// The gaps between two columns, two racks and the contents of two sites.
+    /// The gaps between two replicas, two racks and the contents of two sites.
     pub(super) column_gap: f64,
     pub(super) rack_gap: f64,
     pub(super) site_gap: f64,
-    /// How far a rack or a highlight extends beyond its contents, and the same for a site.
-    pub(super) padding: f64,
+    /// How far a site extends beyond its contents.
     pub(super) site_padding: f64,
     /// The width of a site without brokers.
     pub(super) small_site: f64,
@@ -50,7 +49,6 @@ const WIDE: Spacing = Spacing {
     column_gap: 12.0,
     rack_gap: 24.0,
     site_gap: 40.0,
-    padding: 7.0,
     site_padding: 14.0,
     small_site: 150.0,
 };
@@ -63,7 +61,6 @@ const NARROW: Spacing = Spacing {
     column_gap: 5.0,
     rack_gap: 9.0,
     site_gap: 11.0,
-    padding: 3.0,
     site_padding: 3.0,
     small_site: 80.0,
 };
@@ -98,31 +95,41 @@ pub(super) struct Frame {
 }
 
 impl Frame {
+    /// The number of text sizes.
+    pub(super) const SIZES: usize = TEXT_SIZES.len();
+
     /// The frames of a stage, from the largest text to the smallest.
-    pub(super) fn all(stage: &Stage<'_>, slots: Slots, wants_legend: bool) -> [Frame; 3] {
+    pub(super) fn all(stage: &Stage<'_>, slots: Slots, wants_legend: bool) -> [Frame; Frame::SIZES] {
+        std::array::from_fn(|size| Frame::of(stage, size, slots, wants_legend))
+    }
+
+    /// The frame with the text size of this index.
+    pub(super) fn of(stage: &Stage<'_>, size: usize, slots: Slots, wants_legend: bool) -> Frame {
         let width = stage.room.0.max(1.0);
         let height = stage.room.1;
         let enlargement = enlargement(width).min(height / USUAL_HEIGHT).max(1.0);
-        TEXT_SIZES.map(|size| {
-            let scale = (enlargement * size / SMALL).min(width / MIN_WIDTH);
-            let is_narrow = width / scale < NARROW_BELOW;
-            Frame {
-                width: width / scale,
-                height: height / scale,
-                scale,
-                is_narrow,
-                is_spacious: false,
-                has_legend: wants_legend && legend::suits(stage),
-                slots,
-                spacing: if is_narrow { &NARROW } else { &WIDE },
-            }
-        })
+        let scale = (enlargement * TEXT_SIZES[size] / SMALL).min(width / MIN_WIDTH);
+        let is_narrow = width / scale < NARROW_BELOW;
+        Frame {
+            width: width / scale,
+            height: height / scale,
+            scale,
+            is_narrow,
+            is_spacious: false,
+            has_legend: wants_legend && legend::suits(stage),
+            slots,
+            spacing: if is_narrow { &NARROW } else { &WIDE },
+        }
     }
 
     /// The same for a spacious layout, which a phone has no room for.
-    pub(super) fn spacious(stage: &Stage<'_>) -> impl Iterator<Item = Frame> {
-        let wide = Frame::all(stage, Slots::Replicas, false).into_iter().filter(|frame| !frame.is_narrow);
-        wide.map(|frame| Frame { is_spacious: true, spacing: &SPACIOUS, ..frame })
+    pub(super) fn spacious(stage: &Stage<'_>, size: usize) -> Option<Frame> {
+        let frame = Frame::of(stage, size, Slots::Replicas, false);
+        (!frame.is_narrow).then_some(Frame { is_spacious: true, spacing: &SPACIOUS, ..frame })
+    }
+
+    pub(super) fn has_smallest_text(self) -> bool {
+        self.scale * SMALL < TEXT_SIZES[Frame::SIZES - 1] + 0.5
     }
 
     /// The footer is last, so that it covers nothing if it has to grow.

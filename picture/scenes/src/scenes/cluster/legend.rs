@@ -35,6 +35,8 @@ pub(super) enum Entry {
     Uncommitted(Paint),
     /// A record that the leader's log does not have.
     Diverged(Paint),
+    /// The shelf of a follower that has no room for a sign, and the key of its meaning.
+    InSync(&'static str),
     /// The shelf of a replica outside the ISR.
     OutOfSync,
     Watermark,
@@ -56,7 +58,7 @@ pub(super) enum Entry {
 impl Entry {
     const fn key(self) -> &'static str {
         match self {
-            Entry::Icon(.., key) | Entry::Fenced(key) | Entry::Problem(_, key) => key,
+            Entry::Icon(.., key) | Entry::InSync(key) | Entry::Fenced(key) | Entry::Problem(_, key) => key,
             Entry::Record(_) => "legend.record",
             Entry::Uncommitted(_) => "uncommitted",
             Entry::Diverged(_) => "legend.diverged",
@@ -76,7 +78,7 @@ impl Entry {
             Entry::Icon(HEART, ..) => (0, 3),
             Entry::Square { .. } => (1, 0),
             Entry::Icon(CROWN, Paint::Lead, _) => (2, 1),
-            Entry::Icon(DOT, ..) => (3, 1),
+            Entry::Icon(DOT, ..) | Entry::InSync(_) => (3, 1),
             Entry::Record(_) => (4, 2),
             Entry::Uncommitted(_) => (5, 4),
             Entry::Watermark => (6, 1),
@@ -109,9 +111,13 @@ impl Entry {
             Entry::Diverged(colour) => {
                 vec![cell(colour).edged(Paint::Bad, stroke::MEDIUM), letter("n")]
             }
+            Entry::InSync(_) => {
+                let shelf = Rect::around(at, RECORD + space::TIGHT, SQUARE);
+                vec![Shape::rect(shelf, space::TIGHT, Paint::OkBed).edged(Paint::Ok, 1.0)]
+            }
             Entry::OutOfSync => {
                 let shelf = Rect::around(at, RECORD + space::TIGHT, SQUARE);
-                vec![replica::outside_isr(Shape::rect(shelf, space::TIGHT, Paint::None))]
+                vec![parts::ground::outside_isr(Shape::rect(shelf, space::TIGHT, Paint::None))]
             }
             Entry::Earlier => parts::ellipsis(at),
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],

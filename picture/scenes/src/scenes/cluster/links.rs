@@ -1,12 +1,12 @@
 //! The wires of the brokers' heartbeats, and links that are cut, slow or lossy.
 
+use super::Drawing;
 use super::phrase::Phrase;
 use super::state::State;
-use super::{Drawing, flow};
 use crate::geometry::{Curve, Rect};
 use crate::parts::canvas::Canvas;
 use crate::parts::links::cut_sign;
-use crate::parts::tracks::{Route, SIGN, Tracks};
+use crate::parts::tracks::{Route, SIGN};
 use crate::parts::wires::{self, Current};
 use crate::picture::layout::space;
 use crate::picture::place::Place;
@@ -66,9 +66,6 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     if state.scene.belief.is_none_or(|belief| belief.has_sessions) && has_session_keeper(state, drawing) {
         draw_heartbeat_wires(state, drawing);
     }
-    if drawing.frame.is_spacious {
-        flow::draw(state, drawing);
-    }
     if state.view.links.is_empty() {
         return;
     }
@@ -78,7 +75,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     // The tear of a split network says the same as these gaps.
     if state.sides.is_none() {
         for &broker in &silenced {
-            let route = grid.route(canvas, heartbeat(broker));
+            let route = canvas.route(heartbeat(broker));
             if let Some((server, route)) = grid.active.or(state.servers().next()).zip(route) {
                 // Nearer to the controller, the wires of all brokers are close together.
                 draw_fault(canvas, [broker, server], route.path, route.entry.max(SIGN_PLACE), true);
@@ -107,8 +104,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
             Some(_) => Track::Response,
         };
         let [from, to] = if b.is_client() { [b, a] } else { ends };
-        if let Some(Route { path, .. }) = grid.route(canvas, Trip { from: from.into(), to: to.into(), track })
-        {
+        if let Some(Route { path, .. }) = canvas.route(Trip { from: from.into(), to: to.into(), track }) {
             let sign = match path {
                 Curve::Bends(_) => path.legs().last().map_or(0.5, |(corner, _)| path.nearest(corner)),
                 // Halfway between two brokers, the sign would be above a third.
@@ -153,7 +149,7 @@ fn draw_heartbeat_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
         let is_torn = grid.active.is_some_and(|active| state.is_torn(active, broker.id));
         if !lacks_session
             && !is_torn
-            && let Some(Route { path, .. }) = grid.route(canvas, heartbeat(broker.id))
+            && let Some(Route { path, .. }) = canvas.route(heartbeat(broker.id))
         {
             canvas.wires.push(path);
             // The gap in a cut wire is drawn with its fault.

@@ -3,7 +3,7 @@
 use super::frame::Frame;
 use super::legend::Entry;
 use super::phrase::Phrase;
-use super::state::{Condition, Row, State};
+use super::state::{Row, State};
 use super::{Drawing, SMALL};
 use crate::geometry::{Curve, Rect};
 use crate::parts::canvas::{Canvas, Cell};
@@ -21,7 +21,7 @@ use kraftscope_words::Sign;
 
 const RECORD_GAP: f64 = 3.0;
 /// The least width of a record in a log.
-const MIN_RECORD_WIDTH: f64 = 28.0;
+const MIN_RECORD_WIDTH: f64 = 26.0;
 /// The usual width of a record with its name, and of one with a longer word such as `aborted`.
 const NAMED_WIDTH: f64 = 45.0;
 const LONG_NAMED_WIDTH: f64 = 58.0;
@@ -206,13 +206,7 @@ pub(super) fn draw(
     }
     let hw = high_watermark(row.view);
     let is_in_window = window.end > 0 && (window.columns.shows(hw) || hw.0 == window.columns.end);
-    let is_stalled = row.condition == Condition::Waiting && state.scene.stage.hidden.is_empty();
-    let is_wanted = if frame.is_spacious {
-        state.scene.shows(Sign::HighWatermark)
-    } else {
-        state.has_details() || is_stalled
-    };
-    if is_wanted && is_in_window && has_watermark(row, copy) {
+    if state.scene.shows(Sign::HighWatermark) && is_in_window && has_watermark(row, copy) {
         legend.note(Entry::Watermark);
         let next = window.cell(log, hw).grow(RECORD_GAP / 2.0);
         let top = next.at(0.0, 0.0);

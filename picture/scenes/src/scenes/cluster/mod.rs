@@ -1,16 +1,11 @@
-//! The Cluster scene: the control plane, every broker with its replicas, and the clients.
+//! The Cluster scene of several partitions: the control plane, every broker with its replicas, and the clients.
 //!
-//! `matrix` draws brokers as columns and partitions as rows. If that does not fit, `tiles` draws each broker as a tile
-//! with one square per replica. Both reserve a `slot` for each process that is large enough for one, and keep tracks
-//! free for messages, which `grid` routes along as `curves`. In both, `sites` puts the sites of a stretched cluster
-//! side by side.
+//! It draws brokers as `rows`, with a column of shelves for each partition. If those do not fit, `tiles` draws each broker
+//! as a tile with one square per replica, below the band of the `control` plane, and `grid` routes its messages. A
+//! cluster with one partition is drawn as that partition's close-up instead: see [`only_partition`].
 //!
-//! The **Cluster scene** takes the first density that fits: `spacious` rows with named records and no legend, rows with
-//! numbered records, thin rows with the current one open, or one tile per broker with a square for each replica.
-//!
-//! A message about a partition runs in the gutter above its row, and any other in the lane below the control plane. In
-//! a spacious layout, its `words` are beside its wire. A replica has its own slot if there is space, and otherwise uses
-//! its broker's. A process that is too small for a slot is named in the footer.
+//! A replica has its own `slot` for labels if there is space, and otherwise uses its broker's. A process that is too
+//! small for a slot is named in the footer.
 
 mod broker;
 mod client;
@@ -18,18 +13,16 @@ mod clients;
 mod control;
 mod curves;
 pub(crate) mod describe;
-mod flow;
 mod frame;
 mod grid;
-mod header;
 mod legend;
 mod links;
 mod log;
-mod matrix;
 mod phrase;
 mod rack;
 mod replica;
 mod row;
+mod rows;
 mod server;
 mod sites;
 mod slot;
@@ -41,20 +34,22 @@ mod tear;
 mod tiles;
 mod tiling;
 pub(crate) mod traffic;
-mod words;
 
+use crate::Stage;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Anchor, Canvas, Scene};
 use crate::parts::{split, tier};
-use crate::picture::layout::Fonts;
+use crate::picture::layout::{Fonts, Viewport};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Picture};
-use frame::{Frame, Slots};
+use frame::Frame;
 use grid::Grid;
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::TopicPartition;
+use kraftscope_core::view::ClusterView;
 use legend::{Entry, Legend};
-use matrix::Matrix;
+use rows::Rows;
 use state::State;
-use std::rc::Rc;
 use tiles::Tiles;
 
 /// The font size of names.
@@ -64,6 +59,12 @@ const SMALL: f64 = 15.0;
 const FONTS: Fonts = Fonts { name: NAME, text: SMALL, small: SMALL };
 /// The height of a line of text.
 const LINE: f64 = 19.0;
+/// The height that a close-up needs for each broker, and the most brokers that it has on a phone and at all.
+const LANE: f64 = 92.0;
+const NARROW_LANES: usize = 3;
+const MAX_LANES: usize = 5;
+/// The most producers, and the most consumers, in a close-up.
+const MAX_CLIENTS: usize = 2;
 
 /// The scene while it is being drawn.
 struct Drawing<'a> {
@@ -71,23 +72,27 @@ struct Drawing<'a> {
     canvas: Canvas<'a>,
     grid: Grid,
     legend: Legend,
-    /// Whether a broker's figure wears the crown of the only partition, instead of its replica.
-    crowns_brokers: bool,
+}
+
+/// The partition of a cluster that has only one, and few enough brokers and clients for a close-up. Racks and sites
+/// need the areas that only rows have.
+pub(super) fn only_partition(stage: &Stage<'_>, view: &ClusterView) -> Option<TopicPartition> {
+    let mut rows = Subject::Cluster.partitions(view).map(|row| row.partition);
+    let only = rows.next().filter(|first| *first == TopicPartition::default() && rows.next().is_none());
+    let viewport = Viewport::of(stage);
+    let most = if viewport.is_narrow { NARROW_LANES } else { (viewport.content_height() / LANE) as usize };
+    let is_small = view.brokers.len() <= most.clamp(NARROW_LANES, MAX_LANES)
+        && view.producers.len().max(view.consumers.len()) <= MAX_CLIENTS;
+    let is_level = view.sites.is_empty() && view.brokers.iter().all(|broker| broker.rack.is_none());
+    if stage.subject == Subject::Cluster && is_small && is_level && !stage.is_bare() { only } else { None }
 }
 
 /// Draws the scene at the first density that fits.
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let state = State::of(scene);
-    let drawing = if let Some(matrix) = Matrix::spacious(&state) {
-        matrix.draw(scene, &state)
-    } else if let Some(matrix) = Matrix::fitting(&state, &[Slots::Replicas, Slots::Processes]) {
-        matrix.draw(scene, &state)
-    } else if let Some(tiles) = Tiles::with_slots(&state) {
-        tiles.draw(scene, &state)
-    } else if let Some(matrix) = Matrix::fitting(&state, &[Slots::None]) {
-        matrix.draw(scene, &state)
-    } else {
-        Tiles::small(&state).draw(scene, &state)
+    let drawing = match Rows::fitting(&state) {
+        Some(rows) => rows.draw(scene, &state),
+        None => Tiles::with_slots(&state).unwrap_or_else(|| Tiles::small(&state)).draw(scene, &state),
     };
     drawing.finish(state)
 }
@@ -100,13 +105,7 @@ impl<'a> Drawing<'a> {
         canvas.narrow = frame.is_narrow;
         canvas.fonts = FONTS;
         canvas.has_small_records = !frame.is_spacious;
-        Drawing {
-            frame,
-            canvas,
-            grid: Grid::new(frame, scene),
-            legend: Legend::default(),
-            crowns_brokers: false,
-        }
+        Drawing { frame, canvas, grid: Grid::new(frame, scene), legend: Legend::default() }
     }
 
     /// Lets a beat light up this area when it is about `place`.
@@ -134,7 +133,6 @@ impl<'a> Drawing<'a> {
             self.legend.draw(&mut self.canvas, line);
         }
         self.canvas.isolated = state.isolated;
-        self.canvas.tracks = Rc::new(self.grid);
         self.canvas
     }
 }

@@ -1,20 +1,19 @@
-//! A replica in a row: a shelf with the sign of its role, and its latest records or that role in words.
+//! A replica in a row: a shelf with the sign of its role and its latest records.
 
 use super::legend::Entry;
 use super::log;
-use super::phrase::{Phrase, advance, align_right};
+use super::phrase::{Phrase, align_right};
 use super::state::{Row, State};
 use super::{Drawing, describe};
 use crate::geometry::{Point, Rect};
 use crate::parts::figure::{self, CROWN_KEY, Rank};
+use crate::parts::ground;
 use crate::parts::landmarks::Landmark;
-use crate::parts::{self, ground};
-use crate::picture::icons::{CROSS, CROWN, DOT, GAP, HEART, PAUSE};
+use crate::picture::icons::{CROSS, CROWN, DOT, GAP, PAUSE};
 use crate::picture::layout::{space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::partitions::crowned;
-use kraftscope_core::beats::{Cargo, Pulse};
 use kraftscope_core::view::{Health, RaftRoleView, ReplicaRole, ReplicaView};
 
 /// An exclamation mark.
@@ -23,17 +22,15 @@ pub(super) const ALERT: &str = "M-2.5-10H2.5L1.5 3H-1.5ZM-2 5.5H2V9.5H-2Z";
 const DOTS: &str = "M-11-2H-6V3H-11ZM-2.5-2H2.5V3H-2.5ZM6-2H11V3H6Z";
 /// The width of the sign at the start of a replica.
 const SIGN_WIDTH: f64 = 32.0;
-/// The scales of that sign in a replica with records, and in a thin one.
-const OPEN_SCALE: f64 = 0.8;
-const THIN_SCALE: f64 = 0.65;
+/// Below this width, a shelf has that sign on its corner instead.
+const CORNER_BELOW: f64 = 124.0;
+/// The scales of the sign within a shelf, and on its corner.
+pub(super) const SCALE: f64 = 0.8;
+const CORNER_SCALE: f64 = 0.62;
 /// The height of an icon of scale 1.
 const ICON_HEIGHT: f64 = 20.0;
 /// The space above and below the records.
-const RECORD_MARGIN: f64 = 5.0;
-/// How often the heart of a thin replica beats in one wait, its least scale and how much it swells.
-const HEARTBEATS: f64 = 8.0;
-const HEART_SCALE: f64 = 0.45;
-const HEART_SWELL: f64 = 0.2;
+const RECORD_MARGIN: f64 = 4.0;
 
 #[derive(Clone, Copy)]
 pub(super) struct Role {
@@ -69,7 +66,8 @@ impl Role {
         Role { key, icon, paint, is_up: health == Health::Up, is_out_of_sync }
     }
 
-    fn legend_entry(self) -> Option<Entry> {
+    /// The entry of a shelf that has its sign inside, or else on its corner.
+    fn legend_entry(self, has_sign_inside: bool) -> Option<Entry> {
         let meaning = match (self.key, self.icon) {
             ("row.stale", _) => "stale-leader",
             ("row.synced", _) => "legend.synced",
@@ -78,20 +76,12 @@ impl Role {
             (_, CROWN) => return None,
             _ => self.key,
         };
-        Some(Entry::Icon(self.icon, self.paint, meaning))
-    }
-
-    /// The rank of a broker that has only this replica.
-    pub(super) fn rank(self) -> Rank {
-        match (self.icon, self.paint) {
-            (CROWN, Paint::Bad) => Rank::StaleLeader,
-            (CROWN, _) => Rank::Leader,
-            _ => Rank::Plain,
-        }
+        let is_bare = self.icon == DOT && !has_sign_inside;
+        Some(if is_bare { Entry::InSync(meaning) } else { Entry::Icon(self.icon, self.paint, meaning) })
     }
 
     /// A leader's shelf is gold.
-    pub(super) fn shelf(self, area: Rect) -> Shape {
+    fn shelf(self, area: Rect) -> Shape {
         let shelf = ground::shelf(area, if self.is_up { Health::Up } else { Health::Down });
         if self.paint == Paint::Lead {
             Shape { fill: Paint::LeadBed, ..shelf.edged(Paint::Gold, stroke::THIN) }
@@ -100,47 +90,27 @@ impl Role {
         }
     }
 
-    /// The same with the words of a small cluster on it. Its edge repeats whether it is in sync.
-    pub(super) fn worded_shelf(self, area: Rect) -> Shape {
+    /// The same with an edge that repeats whether it is in sync.
+    pub(super) fn edged_shelf(self, area: Rect) -> Shape {
         match self.paint {
-            _ if self.is_out_of_sync => outside_isr(self.shelf(area)),
+            _ if self.is_out_of_sync => ground::outside_isr(self.shelf(area)),
             _ if self.key == "down" => self.shelf(area).edged(Paint::Bad, stroke::THIN),
-            Paint::Ok => self.shelf(area).edged(Paint::Ok, 1.0),
+            Paint::Ok => Shape { fill: Paint::OkBed, ..self.shelf(area).edged(Paint::Ok, 1.0) },
             _ => self.shelf(area),
         }
     }
 
-    /// The same in a dense layout, which has no words to say that a replica is not in the ISR.
-    fn dense_shelf(self, area: Rect) -> Shape {
-        if self.is_out_of_sync { outside_isr(self.shelf(area)) } else { self.shelf(area) }
+    /// Draws the sign of a replica. A crown is an item of its own, so that it can travel.
+    pub(super) fn draw_sign(self, drawing: &mut Drawing<'_>, replica: Replica, centre: Point, scale: f64) {
+        let prefix = if self.icon == CROWN { CROWN_KEY } else { "role" };
+        let shapes = vec![sign(self.icon, self.paint, centre, scale)];
+        drawing.canvas.add(
+            format!("{prefix} {}", Place::from(replica)),
+            Layer::Front,
+            Some(replica.broker),
+            shapes,
+        );
     }
-
-    fn icon_without_crown(self) -> &'static str {
-        match self.key {
-            "down" => CROSS,
-            "frozen" => PAUSE,
-            "row.cut-off" => GAP,
-            "row.stale" => ALERT,
-            _ => DOT,
-        }
-    }
-
-    /// Draws the sign of a replica with records. A crown is an item of its own, so that it can travel.
-    pub(super) fn draw_sign(self, drawing: &mut Drawing<'_>, replica: Replica, centre: Point) {
-        let place = Place::from(replica);
-        let (prefix, layer, icon) = match self.icon {
-            CROWN if drawing.crowns_brokers => ("role", Layer::Body, self.icon_without_crown()),
-            CROWN => (CROWN_KEY, Layer::Front, CROWN),
-            icon => ("role", Layer::Body, icon),
-        };
-        let shapes = vec![sign(icon, self.paint, centre, OPEN_SCALE)];
-        drawing.canvas.add(format!("{prefix} {place}"), layer, Some(replica.broker), shapes);
-    }
-}
-
-/// The shelf of a replica that is not in the ISR.
-pub(super) fn outside_isr(shelf: Shape) -> Shape {
-    shelf.edged(Paint::Bad, stroke::THIN).dashed()
 }
 
 /// An icon in this colour. A crown looks like a figure's crown.
@@ -179,43 +149,6 @@ pub(super) fn add_target(
     replica
 }
 
-/// A replica with its role in words.
-pub(super) fn thin(
-    state: &State<'_>,
-    drawing: &mut Drawing<'_>,
-    row: &Row<'_>,
-    copy: &ReplicaView,
-    mut area: Rect,
-) {
-    let replica = add_target(drawing, row, copy, [area; 3]);
-    let role = Role::of(state, row, copy);
-    let mut shapes = vec![role.dense_shelf(area)];
-    shapes.push(sign(role.icon, role.paint, area.cut_left(SIGN_WIDTH - space::HAIR).middle(), THIN_SCALE));
-    let text = Phrase::new([drawing.canvas.stage.text(role.key)], role.paint).optional().regular(area);
-    advance(&mut area, &text, space::TIGHT);
-    shapes.push(text);
-    // A thin row has no gutter, so a Raft follower's heartbeats show as a beating heart.
-    let is_heard = |pulse: &Pulse| {
-        pulse.cargo == Cargo::Heartbeat && Some(pulse.from) == row.view.leader && pulse.to == copy.broker
-    };
-    if let Some(beat) = state.scene.beat
-        && beat.is_lapse()
-        && area.w >= area.h
-        && beat.pulses.iter().any(is_heard)
-    {
-        let progress = 1.0 - parts::remaining(beat.from.time, beat.to.time, state.scene.time);
-        let scale = HEART_SCALE + HEART_SWELL * (progress * HEARTBEATS).fract();
-        shapes.push(Shape::icon(HEART, area.cut_right(area.h).middle(), scale, Paint::Heart));
-    }
-    drawing.canvas.add(
-        format!("thin {} {}", row.place(), copy.broker),
-        Layer::Body,
-        Some(copy.broker),
-        shapes,
-    );
-    drawing.canvas.attribute(replica);
-}
-
 /// A replica with its records. The last `host_width` of it names its broker.
 pub(super) fn open(
     state: &State<'_>,
@@ -224,17 +157,19 @@ pub(super) fn open(
     copy: &ReplicaView,
     mut area: Rect,
     host_width: f64,
-) {
+) -> Replica {
     let replica = add_target(drawing, row, copy, [area; 3]);
     let role = Role::of(state, row, copy);
-    if let Some(entry) = role.legend_entry() {
+    let is_narrow = area.w - host_width < CORNER_BELOW;
+    if let Some(entry) = role.legend_entry(!is_narrow) {
         drawing.legend.note(entry);
     }
     if role.is_out_of_sync && role.icon != ALERT {
         drawing.legend.note(Entry::OutOfSync);
     }
-    let mut shapes = vec![role.dense_shelf(area)];
-    let start = area.cut_left(SIGN_WIDTH);
+    let mut shapes = vec![role.edged_shelf(area)];
+    let corner = area.at(0.0, 0.0).by(space::NORMAL, -1.0);
+    let start = area.cut_left(if is_narrow { space::NORMAL } else { SIGN_WIDTH });
     drawing.grid.replicas.push((replica, start.at(0.5, 0.0)));
     if host_width > 0.0 {
         let line = area.cut_right(host_width).inset(space::NORMAL, 0.0);
@@ -248,7 +183,12 @@ pub(super) fn open(
         shapes,
     );
     drawing.canvas.attribute(replica);
-    role.draw_sign(drawing, replica, start.middle().by(-1.0, 0.0));
+    if !is_narrow {
+        role.draw_sign(drawing, replica, start.middle().by(-1.0, 0.0), SCALE);
+    } else if role.icon != DOT {
+        role.draw_sign(drawing, replica, corner, CORNER_SCALE);
+    }
     area.cut_right(space::HAIR);
     log::draw(state, drawing, row, copy, area.inset(0.0, RECORD_MARGIN), None);
+    replica
 }

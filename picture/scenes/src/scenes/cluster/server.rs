@@ -12,6 +12,8 @@ use crate::parts::figure::Rank;
 use crate::parts::slots::Align;
 use crate::picture::layout::{space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape, idle_key};
+use crate::scenes::control;
+use crate::state::servers;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Timer;
 use kraftscope_core::view::{ClusterView, ControllerView, Health, QuorumRole, TimerView, ZooKeeperView};
@@ -24,10 +26,8 @@ const FIGURES: [(f64, f64); 4] = [(200.0, 44.0), (148.0, 36.0), (100.0, 27.0), (
 /// The radius of the timer on a figure's lower right corner.
 const TIMER_RADIUS: f64 = 6.0;
 const PADDING: f64 = space::HAIR;
-/// The height of a server with two lines of words, and in a spacious layout on a stage of at least this height.
+/// The height of a server with two lines of words.
 const HEIGHT: f64 = 2.0 * LINE + space::SNUG;
-const SPACIOUS_HEIGHT: f64 = 54.0;
-const TALL_STAGE: f64 = 520.0;
 
 pub(super) fn figure_size(width: f64) -> f64 {
     FIGURES.iter().find(|(from, _)| width >= *from).map_or(0.0, |(_, size)| *size)
@@ -43,8 +43,6 @@ fn is_tall(frame: Frame, width: f64) -> bool {
 pub(super) fn height(frame: Frame, width: f64) -> f64 {
     if is_tall(frame, width) {
         FONTS.label_height(3) + 2.0 * PADDING
-    } else if frame.is_spacious && frame.height >= TALL_STAGE {
-        SPACIOUS_HEIGHT
     } else if frame.slots == Slots::None {
         HEIGHT
     } else {
@@ -67,46 +65,34 @@ struct Server {
     description: String,
 }
 
+fn role(canvas: &Canvas<'_>, view: &ClusterView, id: NodeId) -> Phrase {
+    let (key, paint) = control::role(view, id);
+    let brief = (paint == Paint::Blue).then_some("cluster.voting");
+    Phrase::new([key].into_iter().chain(brief).map(|key| canvas.stage.text(key)), paint)
+}
+
 fn controller(canvas: &Canvas<'_>, view: &ClusterView, server: &ControllerView) -> Server {
-    let role = |key: &str, paint| Phrase::new([canvas.stage.text(key)], paint);
-    let voting = canvas.stage.text("cluster.voting");
-    let is_stale = view.controllers.iter().any(|other| other.active && other.epoch > server.epoch);
-    let status = match server.role {
-        _ if server.active && is_stale => role("row.stale", Paint::Bad),
-        _ if server.active => role("active", Paint::Heart),
-        QuorumRole::Leader => role("cluster.elected", Paint::Heart),
-        QuorumRole::Candidate => Phrase::new([canvas.stage.text("candidate"), voting], Paint::Blue),
-        QuorumRole::Prospective => Phrase::new([canvas.stage.text("prospective"), voting], Paint::Blue),
-        QuorumRole::Observer => Phrase::new([canvas.stage.text("observer")], Paint::Quiet),
-        QuorumRole::Halted => Phrase::new([canvas.stage.text("halted")], Paint::Bad),
-        _ => Phrase::new([canvas.stage.text("cluster.standby")], Paint::Quiet),
-    };
     let description = describe::controller(canvas, server);
     Server {
         id: server.id,
         health: server.health,
-        status,
+        status: role(canvas, view, server.id),
         epoch: canvas.stage.count("epoch", server.epoch),
         names_epoch: server.active
             || matches!(server.role, QuorumRole::Leader | QuorumRole::Candidate)
             || view.controllers.iter().any(|other| other.epoch > server.epoch),
-        is_active: server.active && !is_stale,
+        is_active: servers::active_controller(view) == Some(server.id),
         is_solid: server.active,
         description,
     }
 }
 
-fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> Server {
-    let status = match server.role {
-        QuorumRole::Leader => Phrase::new([canvas.stage.text("leader")], Paint::ZooKeeper),
-        QuorumRole::Follower => Phrase::new([canvas.stage.text("follower")], Paint::Quiet),
-        _ => Phrase::new([canvas.stage.text("cluster.voting")], Paint::Blue),
-    };
+fn zookeeper(canvas: &Canvas<'_>, view: &ClusterView, server: &ZooKeeperView) -> Server {
     let description = describe::zookeeper(canvas, server);
     Server {
         id: server.id,
         health: server.health,
-        status,
+        status: role(canvas, view, server.id),
         epoch: canvas.stage.count("epoch", server.epoch),
         names_epoch: false,
         is_active: false,
@@ -179,7 +165,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
     let controller =
         view.controllers.iter().find(|server| server.id == id).map(|server| controller(canvas, view, server));
     let zookeeper =
-        view.zookeepers.iter().find(|server| server.id == id).map(|server| zookeeper(canvas, server));
+        view.zookeepers.iter().find(|server| server.id == id).map(|server| zookeeper(canvas, view, server));
     let Some(mut server) = controller.or(zookeeper) else { return };
     let has_epoch_line = area.h >= 3.0 * LINE;
     if state.scene.is_peer(id) {

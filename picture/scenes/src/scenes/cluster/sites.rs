@@ -13,11 +13,15 @@ use crate::parts::split::{self, NARROW_SWING};
 use crate::picture::layout::{line_height, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, ReplicaView, SiteView};
 
 /// The space between the names of the rows and the first site's columns, which has that site's bus.
 pub(super) const INDENT: f64 = space::WIDE;
+/// The height of the line with a remark, and the width of the round trips.
+pub(super) const REMARK: f64 = 19.0;
+pub(super) const TRIPS_WIDTH: f64 = 146.0;
 /// The most round trips that are listed.
 const MAX_TRIPS: usize = 3;
 
@@ -36,8 +40,9 @@ pub(super) fn title_height(state: &State<'_>) -> f64 {
     if state.has_sites() { TITLE } else { 0.0 }
 }
 
-pub(super) fn round_trips_height(state: &State<'_>, frame: Frame) -> f64 {
-    if state.has_sites() && !frame.is_narrow { (MAX_TRIPS + 1) as f64 * line_height(SMALL) } else { 0.0 }
+pub(super) fn round_trips_height(state: &State<'_>) -> f64 {
+    let count = state.view.sites.len();
+    ((count * count.saturating_sub(1) / 2).min(MAX_TRIPS) + 1) as f64 * line_height(SMALL)
 }
 
 /// Divides `area` among the sites. Those with brokers are equally wide.
@@ -74,7 +79,7 @@ fn status(canvas: &Canvas<'_>, view: &ClusterView, site: &SiteView) -> Phrase {
         _ if is_down(view, site) => vec![canvas.stage.text("down")],
         [] => Vec::new(),
         [other] => vec![canvas.stage.count("cluster.link.cut.to", other), cut],
-        _ if site.cut_from.len() + 1 == view.sites.len() => vec![canvas.stage.text("row.cut-off")],
+        _ if site.cut_from.len() + 1 == view.sites.len() => vec![canvas.stage.text("site.cut-off")],
         _ => vec![cut],
     };
     Phrase { texts, paint: Paint::Bad }
@@ -153,11 +158,15 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect
     for (index, (site, column)) in sites.iter().zip(columns).enumerate() {
         let mut area = Rect { y: top, h: levels.bottom - top, ..*column };
         let mut remark = Rect { y: levels.brokers.bottom() - TITLE, h: TITLE, ..area };
-        if state.racks[index].1.is_empty() && !site.nodes.iter().any(|node| node.is_client()) {
+        if state.racks[index].1.is_empty() {
             remark.y = levels.brokers.y;
             area.h = remark.bottom() - top;
         }
-        draw_panel(state, drawing, site, area, remark);
+        let mut panel = area.inset(-frame.spacing.site_padding, 0.0);
+        // It extends into the margin above the scene, so that the name has room in its round corner.
+        panel.cut_top(1.0 - frame.spacing.margin / 2.0);
+        let title = area.inset(space::HAIR, 0.0).cut_top(TITLE);
+        draw_panel(state, &mut drawing.canvas, site, panel, [title, remark], false);
         let start = Point::new(area.right() + frame.spacing.site_gap / 2.0, top + TITLE / 2.0);
         if sides.get(index + 1).is_some_and(|next| *next != sides[index]) {
             let strokes =
@@ -180,29 +189,28 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect
             }
         }
     }
-    let height = round_trips_height(state, frame).min(levels.brokers.h);
-    let area = Rect { w: row::NAME_WIDTH + row::NAME_PADDING, h: height, ..levels.brokers };
-    draw_round_trips(state.view, &mut drawing.canvas, area.inset(row::NAME_PADDING, 0.0));
+    if state.has_sites() && !frame.is_narrow {
+        let area =
+            Rect { w: TRIPS_WIDTH, h: round_trips_height(state).min(levels.brokers.h), ..levels.brokers };
+        draw_round_trips(state.view, &mut drawing.canvas, Rect { x: area.x + row::NAME_PADDING, ..area });
+    }
 }
 
-fn draw_panel(
+/// Draws the area of a site, with its name and status on one line and its remark on another.
+pub(super) fn draw_panel(
     state: &State<'_>,
-    drawing: &mut Drawing<'_>,
+    canvas: &mut Canvas<'_>,
     site: &SiteView,
     area: Rect,
-    mut remark_line: Rect,
+    [mut line, remark_line]: [Rect; 2],
+    lists_servers: bool,
 ) {
-    let Drawing { canvas, frame, .. } = drawing;
     let has_failed = !site.powered || is_down(state.view, site);
-    let mut panel = area.inset(-frame.spacing.site_padding, 0.0);
-    // It extends into the margin above the scene, so that the name has room in its round corner.
-    panel.cut_top(1.0 - frame.spacing.margin / 2.0);
-    let panel = rack::enclosure(panel, has_failed);
+    let panel = rack::enclosure(area, has_failed);
     let name =
         Phrase::new(names(canvas, state.view, site.name), if has_failed { Paint::Bad } else { Paint::Ink });
     let status = status(canvas, state.view, site);
     let remark = remark(state, canvas, site);
-    let mut line = area.inset(space::HAIR, 0.0).cut_top(TITLE);
     let status_width = status.texts.last().map_or(0.0, |text| bold_width_of(text, SMALL) + space::LOOSE);
     let is_status_beside = bold_width_of(site.name.as_str(), NAME) + status_width <= line.w;
     let title = name.title(if is_status_beside { Rect { w: line.w - status_width, ..line } } else { line });
@@ -216,13 +224,21 @@ fn draw_panel(
     canvas.add(format!("site {} name", site.name), Layer::Body, None, vec![title]);
     let mut shapes = Vec::new();
     if is_status_beside {
-        shapes.push(align_right(status.bold(line), line));
+        let text = status.bold(line);
+        advance(&mut line, &text, space::NORMAL);
+        shapes.push(text);
+        shapes.extend(lists_servers.then(|| servers(canvas, site).optional().regular(line)));
     }
-    // A record on the site's bus passes left of the remark.
-    remark_line.cut_left(frame.spacing.site_padding);
     let last = if is_status_beside || site.only_here > 0 { remark } else { status.optional() };
-    shapes.push(last.bold(remark_line));
+    shapes.extend((remark_line.h > 0.0).then(|| last.optional().bold(remark_line)));
     canvas.add(format!("site {} state", site.name), Layer::Note, None, shapes);
+}
+
+/// The controllers or ZooKeeper servers of a site, because a ring does not show where they are.
+fn servers(canvas: &Canvas<'_>, site: &SiteView) -> Phrase {
+    let is_server = |node: &NodeId| matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper);
+    let servers: Vec<NodeId> = site.nodes.iter().copied().filter(is_server).collect();
+    Phrase::new((!servers.is_empty()).then(|| canvas.stage.words.list(&servers)), Paint::Heart)
 }
 
 /// The round trip between two sites, including any delay of their link.
@@ -240,7 +256,7 @@ fn round_trip(view: &ClusterView, canvas: &Canvas<'_>, site: &SiteView, other: &
 }
 
 /// Lists as many round trips as fit into `area`.
-fn draw_round_trips(view: &ClusterView, canvas: &mut Canvas<'_>, mut area: Rect) {
+pub(super) fn draw_round_trips(view: &ClusterView, canvas: &mut Canvas<'_>, mut area: Rect) {
     let height = line_height(SMALL);
     let title = area.cut_top(height);
     let mut shapes = Vec::new();
@@ -257,6 +273,7 @@ fn draw_round_trips(view: &ClusterView, canvas: &mut Canvas<'_>, mut area: Rect)
                     format!("{}–{}", site.name, other.name),
                     format!("{from}–{to}"),
                     format!("{from:.4}–{to:.4}"),
+                    format!("{from:.2}–{to:.2}"),
                 ];
                 shapes.extend([
                     Phrase::new(pair, Paint::Quiet).regular(line),

@@ -1,10 +1,8 @@
 //! A replica of a small cluster: named records on a shelf, and below that their offsets and, in words, what a
 //! legend would otherwise explain.
-//!
-//! The records are at the top, so that a token drops into its cell without passing any text.
 
 use super::frame::Flexible;
-use super::replica::{ALERT, Role, add_target};
+use super::replica::{ALERT, Role, SCALE, add_target};
 use super::state::{Row, State};
 use super::{Drawing, LINE, SMALL, log};
 use crate::geometry::Rect;
@@ -12,37 +10,31 @@ use crate::parts::facts::{self, Fact};
 use crate::parts::landmarks::Landmark;
 use crate::picture::icons::CROSS;
 use crate::picture::layout::space;
+use crate::picture::place::Replica;
 use crate::picture::{Layer, Paint};
 use crate::state::partitions::{crowned, high_watermark};
-use kraftscope_core::id::Offset;
 use kraftscope_core::view::{Health, ReplicaRole, ReplicaView};
 use kraftscope_words::Sign;
 
-/// More rows fit no screen.
-pub(super) const MAX_ROWS: usize = 6;
-/// The width of a replica with four records.
-pub(super) const MIN_WIDTH: f64 = 192.0;
-pub(super) const HEIGHT: Flexible = Flexible { min: 78.0, max: 126.0 };
-/// The heights of the lane and of a gutter, which have a label below their tracks.
-pub(super) const LANE: Flexible = Flexible { min: 48.0, max: 112.0 };
-pub(super) const GUTTER: Flexible = Flexible { min: 66.0, max: 104.0 };
+/// The width of a replica with four records, and with the three that it keeps beside a grown ring.
+pub(super) const MIN_WIDTH: f64 = 184.0;
+pub(super) const SHORT_WIDTH: f64 = 148.0;
+pub(super) const HEIGHT: Flexible = Flexible { min: 76.0, max: 112.0 };
 /// From this height, the details have a line of their own.
 const TWO_LINES: f64 = 96.0;
-/// From the sides of a column to its shelf.
-const MARGIN: f64 = space::SNUG;
 /// The share of a shelf's height that is free above its records, and below them.
 const PADDING_SHARE: f64 = 0.11;
 const SIGN_WIDTH: f64 = 24.0;
 
+/// Returns it with the area of its records.
 pub(super) fn replica(
     state: &State<'_>,
     drawing: &mut Drawing<'_>,
     row: &Row<'_>,
     copy: &ReplicaView,
     area: Rect,
-) {
+) -> (Replica, Rect) {
     let role = Role::of(state, row, copy);
-    let area = area.inset(MARGIN, 0.0);
     let mut shelf = area;
     // The label that hangs from the replica overlaps it.
     shelf.cut_bottom(space::HAIR);
@@ -53,24 +45,12 @@ pub(super) fn replica(
     let ground = Rect { h: area.h + space::HAIR, ..area };
     let replica = add_target(drawing, row, copy, [area, ground, line]);
     let key = format!("replica {} {}", row.place(), copy.broker);
-    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![role.worded_shelf(ground)]);
+    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![role.edged_shelf(ground)]);
     let centre = line.cut_left(SIGN_WIDTH).middle().by(-space::HAIR, 0.0);
-    let paint = if role.key == "down" && (role.icon == CROSS || drawing.crowns_brokers) {
-        Paint::Bad
-    } else {
-        role.paint
-    };
-    Role { paint, ..role }.draw_sign(drawing, replica, centre);
+    let paint = if role.key == "down" && role.icon == CROSS { Paint::Bad } else { role.paint };
+    Role { paint, ..role }.draw_sign(drawing, replica, centre, SCALE);
     let padding = (shelf.h * PADDING_SHARE).floor();
     log::draw(state, drawing, row, copy, shelf.inset(space::SNUG, padding), Some(shelf.bottom()));
-
-    // At rest, wires end at the newest record.
-    let cell = |offset| drawing.canvas.cell(replica, Offset(offset));
-    let newest = cell(copy.log.end.0.saturating_sub(1)).unwrap_or(shelf);
-    drawing.grid.replicas.push((replica, Rect { y: shelf.y, ..newest }.at(0.5, 0.0)));
-    if copy.role == ReplicaRole::Leader {
-        drawing.grid.leaders.push(replica);
-    }
 
     let mut first = vec![status(state, row, copy, role)];
     let mut texts = Vec::new();
@@ -90,6 +70,7 @@ pub(super) fn replica(
         drawing.canvas.add(key, Layer::Note, Some(copy.broker), vec![text]);
         drawing.canvas.attribute(replica);
     }
+    (replica, shelf)
 }
 
 fn status(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> Fact {

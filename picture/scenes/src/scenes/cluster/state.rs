@@ -6,6 +6,7 @@ use crate::parts::split;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Paint};
 use crate::state::partitions::crowned;
+use crate::state::servers;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
@@ -112,9 +113,6 @@ impl<'v> State<'v> {
             isolated: Vec::new(),
             sides: split::of_cluster(view),
         };
-        if let Some(larger) = state.sorted_sides().map(|sides| sides.larger.clone()) {
-            state.racks[0].1.order_by(|broker| (larger.contains(&broker.id), broker.id));
-        }
         state.isolated = state.find_isolated();
         state.rows = state.partitions(view).map(|row| state.assess(row)).collect();
         state.leaderships = count_leaders(&state.rows);
@@ -164,11 +162,6 @@ impl<'v> State<'v> {
         self.cuts.binary_search(&(a, b)).is_ok() || self.cuts.binary_search(&(b, a)).is_ok()
     }
 
-    /// The sides of a split network if the smaller one is on the left. Servers do not leave their racks or sites.
-    pub(super) fn sorted_sides(&self) -> Option<&Sides> {
-        if self.racks.len() == 1 && !self.has_sites() { self.sides.as_ref() } else { None }
-    }
-
     /// Whether the tear of a split network runs between the two.
     pub(super) fn is_torn(&self, a: NodeId, b: NodeId) -> bool {
         self.sides.as_ref().is_some_and(|sides| sides.separates(a, b))
@@ -202,8 +195,8 @@ impl<'v> State<'v> {
 
     /// Whether this broker's heartbeats cannot reach the control plane.
     pub(super) fn is_cut_from_control(&self, broker: NodeId) -> bool {
-        match self.view.controllers.iter().filter(|server| server.active).max_by_key(|server| server.epoch) {
-            Some(active) => self.is_cut(broker, active.id),
+        match servers::active_controller(self.view) {
+            Some(active) => self.is_cut(broker, active),
             None => !self.cuts.is_empty() && self.servers().all(|server| self.is_cut(broker, server)),
         }
     }

@@ -1,4 +1,4 @@
-//! Brokers as tiles with one square per replica, for a cluster that has too many brokers or partitions for a matrix.
+//! Brokers as tiles with one square per replica, for a cluster that has too many brokers or partitions for rows.
 //!
 //! Below the tiles are a summary of all partitions, and the current partition with its records.
 
@@ -8,7 +8,7 @@ use super::control::Band;
 use super::frame::{Flexible, Frame, Slots};
 use super::legend::Entry;
 use super::phrase::Phrase;
-use super::row::{self, Columns, Heights};
+use super::row::{self, Columns};
 use super::squares::{self, Squares};
 use super::state::{Condition, Row, State};
 use super::tiling::Tiling;
@@ -19,6 +19,7 @@ use crate::picture::layout::{extent, space};
 use crate::picture::{Layer, Paint};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::sort::Order;
+use std::rc::Rc;
 
 /// The least height of a stage on which tiles leave space for the legend.
 const MIN_HEIGHT_FOR_LEGEND: f64 = 500.0;
@@ -105,11 +106,11 @@ impl Tiles {
 
         let placement = if has_clients_beside(frame) { Placement::Beside } else { Placement::Below };
         let between = clients::area_between(state, frame, placement);
-        let mut row_height = Heights::of(frame, 0.0, None).total() + LINE + space::HAIR;
+        let mut row_height = row::height(frame) + LINE + space::HAIR;
         if has_clients_beside(frame) {
             row_height = row_height.max(clients::min_height_beside(state, frame));
         } else {
-            rest.cut_bottom(clients::height_below(state, frame, between, &[]));
+            rest.cut_bottom(clients::height_below(state, frame, between));
         }
         let open_row = Rect { x: between.x, w: between.w, ..rest.cut_bottom(row_height) };
         rest.cut_bottom(space::HAIR);
@@ -137,10 +138,11 @@ impl Tiles {
             draw_open_row(state, &mut drawing, open, self.open_row);
         }
         if has_clients_beside(self.frame) {
-            clients::draw_beside(state, &mut drawing, self.open_row, None);
+            clients::draw_beside(state, &mut drawing, self.open_row);
         } else {
-            clients::draw_below(state, &mut drawing, self.open_row, &[]);
+            clients::draw_below(state, &mut drawing, self.open_row);
         }
+        drawing.canvas.tracks = Rc::new(drawing.grid.clone());
         drawing
     }
 
@@ -205,15 +207,14 @@ fn draw_open_row(state: &State<'_>, drawing: &mut Drawing<'_>, open: &Row<'_>, a
     let is_wide = width >= extent(brokers.len(), slot::ONE_LINE, gap);
     let host_width = if is_wide { HOST_WIDTH } else { 0.0 };
     let columns = Columns { name_width, brokers: brokers.into_iter().zip(cards).collect(), host_width };
-    let heights = Heights::of(frame, 0.0, is_wide.then(|| FONTS.label_height(1)));
-    row::open(state, drawing, open, &columns, area, heights);
+    row::open(state, drawing, open, &columns, area, is_wide.then(|| FONTS.label_height(1)));
     if is_wide {
         return;
     }
     let canvas = &mut drawing.canvas;
     for (id, card) in columns.brokers {
         let line =
-            Rect { y: area.y + heights.total() + space::HAIR, h: LINE, ..card.inset(space::SNUG, 0.0) };
+            Rect { y: area.y + row::height(frame) + space::HAIR, h: LINE, ..card.inset(space::SNUG, 0.0) };
         let name = Phrase::new(
             [canvas.stage.count("on", canvas.stage.words.node(id)), canvas.name(id)],
             Paint::Quiet,

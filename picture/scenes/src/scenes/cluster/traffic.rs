@@ -45,15 +45,9 @@ fn lane_route(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
         return canvas.route(Trip { from, to: Place::Controllers, track: Track::Request }).or_else(ring);
     }
     match (pulse.cargo, pulse.from.kind(), pulse.to.kind()) {
-        // One Fetch is about all rows, so it takes the track that the heartbeats leave free. The only row of a spacious
-        // layout has a wire for it.
+        // One Fetch is about all partitions, so it takes the track that the heartbeats leave free.
         (Cargo::Fetch, NodeKind::Broker, NodeKind::Broker) => {
-            let rows = distinct(canvas.cells.iter().map(|cell| cell.replica.partition));
-            let place = |broker| match rows[..] {
-                [only] if !canvas.has_small_records => Place::replica(only, broker),
-                _ => Place::Node(broker),
-            };
-            canvas.route(Trip { from: place(pulse.from), to: place(pulse.to), track: Track::Response })
+            canvas.route(Trip { from, to: Place::Node(pulse.to), track: Track::Response })
         }
         _ => None,
     }
@@ -89,7 +83,7 @@ pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, pr
     streams.retain(|stream| stream.route.path.length() > 0.0 && !lacks_wire(canvas, stream));
     let mut handles = Handles::default();
     for (index, stream) in streams.iter().chain(&raft_streams(canvas, view, beat)).enumerate() {
-        stream.add_button(canvas.stage, &mut handles);
+        stream.add_button(canvas, &mut handles);
         canvas.add(
             format!("pulse {index}"),
             Layer::Cargo,
@@ -98,9 +92,6 @@ pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, pr
         );
     }
     handles.add_to(&mut canvas.picture);
-    if !canvas.has_small_records {
-        lapse::label_wires(canvas, &mut streams, None);
-    }
     if legend::suits(canvas.stage) {
         streams.retain(|stream| !is_session(&stream.first));
     }

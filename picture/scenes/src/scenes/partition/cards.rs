@@ -9,6 +9,8 @@ use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::card::{self, CardForm};
 use crate::parts::clients;
 use crate::picture::layout::{Fonts, Viewport, space};
+use crate::picture::place::Place;
+use crate::scenes::control::ControlPlane;
 use kraftscope_core::view::{ConsumerView, PartitionView, ProducerView};
 use kraftscope_words::Sign;
 
@@ -34,6 +36,10 @@ pub(super) struct Stack<'v> {
 
 /// All cards of a scene.
 pub(super) struct Cards<'v> {
+    /// It takes the place of the cards of KRaft's controllers, or of ZooKeeper's.
+    pub(super) ring: Option<ControlPlane>,
+    /// Its height in a single column, with the gap below it.
+    pub(super) block_height: f64,
     /// The active controller is the first in a single column, and the last in a corner, where it is nearest to the lanes.
     pub(super) control: Stack<'v>,
     /// What has the lower left corner: ZooKeeper, or else a former controller.
@@ -56,8 +62,17 @@ impl<'v> Cards<'v> {
         {
             control.extend(control::all(scene).into_iter().map(|control| Member::Control(control, row)));
         }
+        let ring = partition.and(density.ring).and(super::ring(scene));
+        if let Some(ring) = ring {
+            let is_in_ring = |member: &Member<'_>| matches!(member, Member::Control(Control::ZooKeeper, _));
+            control.retain(|member| ring.place == Place::ZooKeeper && !is_in_ring(member));
+        }
+        let block_height =
+            ring.zip(density.ring).map_or(0.0, |(ring, size)| ring.block_heights()[size] + density.gap);
         let mut lower = None;
-        if !scene.is_narrow() && control.len() > 1 {
+        if ring.is_some() && !scene.is_narrow() {
+            control.reverse();
+        } else if !scene.is_narrow() && control.len() > 1 {
             lower = Some(control.remove(usize::from(scene.view.ensemble.is_none())));
             control.reverse();
         }
@@ -73,6 +88,8 @@ impl<'v> Cards<'v> {
             consumers = producers.drain(producers.len().div_ceil(2)..).map(Member::Producer).collect();
         }
         Cards {
+            ring,
+            block_height,
             control: Stack::new(scene, control.into_iter(), density),
             lower_control: Stack::new(scene, lower.into_iter(), density),
             producers: Stack::new(scene, producers.into_iter().map(Member::Producer), density),
@@ -105,10 +122,10 @@ impl Member<'_> {
 
 impl<'v> Stack<'v> {
     fn new(scene: &Scene<'_, 'v>, members: impl Iterator<Item = Member<'v>>, density: Density) -> Stack<'v> {
-        let shown = members.filter(|member| !scene.is_bare() || member.is_essential(scene));
+        let shown = members.filter(|member| !scene.stage.is_bare() || member.is_essential(scene));
         let cards: Vec<_> = shown.map(|member| (member, member.form(density, scene.is_narrow()))).collect();
         let has_clients = cards.iter().all(|(member, _)| !matches!(member, Member::Control(..)));
-        let is_mirrored = has_clients && !scene.is_narrow() && scene.stage.subject.partition().is_some();
+        let is_mirrored = has_clients && !scene.is_narrow() && scene.partition.is_some();
         Stack {
             cards,
             is_mirrored,
@@ -119,7 +136,7 @@ impl<'v> Stack<'v> {
 
     /// The wires of several cards must pass each other's figures.
     fn figure_size(&self, scene: &Scene<'_, '_>) -> f64 {
-        if scene.stage.subject.partition().is_none() {
+        if scene.partition.is_none() {
             LONE_FIGURE
         } else if self.len() > 1 || corners::is_slim(scene) {
             card::SMALL_FIGURE
@@ -158,9 +175,7 @@ impl<'v> Stack<'v> {
             let mut card = match member {
                 Member::Control(control, row) => control.card(scene, canvas, row),
                 Member::Producer(producer) => clients::producer(scene, canvas, producer),
-                Member::Consumer(consumer) => {
-                    clients::consumer(scene, canvas, consumer, scene.stage.subject.partition())
-                }
+                Member::Consumer(consumer) => clients::consumer(scene, canvas, consumer, scene.partition),
             };
             card.is_mirrored = self.is_mirrored;
             card.figure_size = self.figure_size(scene);

@@ -32,8 +32,7 @@ pub(super) enum Control {
 /// The cards of a scene, from the top.
 pub(super) fn all(scene: &Scene<'_, '_>) -> Vec<Control> {
     let view = scene.view;
-    let newest = view.controllers.iter().filter(|node| node.active).max_by_key(|node| node.epoch);
-    let active = newest.map(|node| node.id).or_else(|| servers::controller_broker(view));
+    let active = servers::active_controller(view).or_else(|| servers::controller_broker(view));
     let ends = scene.script.messages.iter().flat_map(|message| [message.trip.from, message.trip.to]);
     let own = scene.belief.and_then(|belief| controller_at(belief.node.into()));
     let mut acting = distinct(own.into_iter().chain(ends.filter_map(controller_at)).chain(claimants(view)));
@@ -131,6 +130,26 @@ fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node:
         card.title = canvas.stage.text("controller.title");
         card.facts.push(Fact::new(canvas.stage.count("on", words.node(node)), Paint::Ink));
     }
+    card.facts.extend(knowledge(scene, canvas, row, node));
+    card
+}
+
+/// What the heading of a ring says about the partition.
+pub(super) fn ring_facts(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Vec<Fact> {
+    match servers::active_controller(scene.view) {
+        _ if scene.stage.is_plain() || scene.is_seen_by_client() => Vec::new(),
+        Some(node) if scene.is_peer(node) => vec![scene.contact(node)],
+        Some(node) => knowledge(scene, canvas, row, node),
+        None if scene.view.ensemble.is_none() => Vec::new(),
+        None if scene.belief.is_some() => vec![scene.contact(Place::ZooKeeper)],
+        None => stored(scene, canvas, row),
+    }
+}
+
+/// What a controller knows of the partition.
+fn knowledge(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node: NodeId) -> Vec<Fact> {
+    let words = &canvas.stage.words;
+    let mut facts = Vec::new();
     let list = |key, nodes, paint| members(canvas, key, nodes, paint);
     if scene.view.mode.replication() == ReplicationPlane::Isr {
         let belief = belief(scene, node).unwrap_or(Leadership { leader: row.leader, isr: row.isr });
@@ -139,7 +158,7 @@ fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node:
             && scene.beat.is_some_and(|beat| beat.kind == Kind::Fence)
             && belief.leader.is_some()
             && crowned(row).is_none();
-        card.facts.push(if is_choosing {
+        facts.push(if is_choosing {
             Fact::new(canvas.stage.text("replaces-leader"), Paint::Lead)
         } else {
             leader(canvas, belief.leader)
@@ -148,35 +167,36 @@ fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node:
             // This is how the controller knows whom to wait for, in a lesson that has not named the ELR.
             let awaited: Vec<NodeId> = row.elr.sorted().iter().collect();
             let fact = Fact::new(canvas.stage.count("last-in-sync", words.list(&awaited)), Paint::Lead);
-            card.facts
-                .push(fact.or_brief(canvas.stage.count("last-in-sync", words.nodes(&row.elr.sorted()))));
+            facts.push(fact.or_brief(canvas.stage.count("last-in-sync", words.nodes(&row.elr.sorted()))));
         } else if scene.shows(Sign::Isr) {
             let key = if belief.isr.sorted() == row.isr.sorted() { "isr-is" } else { "isr-believed" };
-            card.facts.push(list(key, belief.isr.sorted(), Paint::Quiet));
+            facts.push(list(key, belief.isr.sorted(), Paint::Quiet));
         }
         if scene.shows(Sign::Elr) && !row.elr.is_empty() {
-            card.facts.push(list("elr-is", row.elr.sorted(), Paint::Lead));
+            facts.push(list("elr-is", row.elr.sorted(), Paint::Lead));
         }
     }
     if scene.view.mode.replication() == ReplicationPlane::Isr || row.replicas.len() <= MAX_LISTED_REPLICAS {
-        card.facts.push(list("replicas-are", row.replicas, Paint::Quiet));
+        facts.push(list("replicas-are", row.replicas, Paint::Quiet));
     }
-    card
+    facts
 }
 
-/// ZooKeeper's card has the leader and the ISR that it stores. The leader is red if the controller believes in another.
-fn zookeeper(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Card {
+/// The leader and the ISR that ZooKeeper stores. The leader is red if the controller believes in another.
+fn stored(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Vec<Fact> {
     let believed = servers::controller_broker(scene.view).and_then(|controller| belief(scene, controller));
     let mut stored = leader(canvas, row.leader);
     if believed.is_some_and(|belief| belief.leader != row.leader) {
         stored.paint = Paint::Bad;
     }
-    let mut facts = vec![stored];
+    let isr = scene.shows(Sign::Isr).then(|| members(canvas, "isr-is", row.isr.sorted(), Paint::Quiet));
+    [stored].into_iter().chain(isr).collect()
+}
+
+fn zookeeper(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Card {
+    let mut facts = stored(scene, canvas, row);
     if !servers::has_majority(scene.view) {
         facts.insert(0, Fact::new(canvas.stage.text("no-majority"), Paint::Bad));
-    }
-    if scene.shows(Sign::Isr) {
-        facts.push(members(canvas, "isr-is", row.isr.sorted(), Paint::Quiet));
     }
     Card { facts, ..Card::new(Place::ZooKeeper, Health::Up, "ZooKeeper".to_owned(), Paint::ZooKeeper) }
 }

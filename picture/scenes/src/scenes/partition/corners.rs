@@ -15,10 +15,13 @@ use super::lane::has_long_drawn_log;
 use super::plan::Plan;
 use super::ports::{Port, TOKEN_WIDTH};
 use super::wiring::{Trunk, Wiring};
-use super::{heading, replicas, wires};
+use super::{control, heading, replicas, ring, wires};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::card::CardForm;
 use crate::picture::layout::{THREE_COLUMNS, Viewport, space};
+use crate::picture::place::Place;
+use crate::scenes::control::{ControlPlane, DrawnRing};
 use kraftscope_core::view::PartitionView;
 use kraftscope_words::Sign;
 use std::rc::Rc;
@@ -41,6 +44,13 @@ const SMALL_BELOW: f64 = 1000.0;
 /// The room for a heart on the outermost of those wires.
 const TRUNK_WIDTH: f64 = 44.0;
 const MAX_LANE_WIDTH: f64 = 1020.0;
+/// A ring takes width from the lanes down to the first of these, and the labels beside it down to the second.
+const MIN_LANE_WIDTH: f64 = 385.0;
+const AMPLE_LANE_WIDTH: f64 = 660.0;
+/// The least and the greatest distance between a ring and the lanes. ZooKeeper mode has its controller's wires there.
+const MIN_FAN: f64 = 40.0;
+const MIN_FAN_WITH_TRUNK: f64 = 72.0;
+const MAX_FAN: f64 = 140.0;
 
 /// The widths of the three columns.
 #[derive(Clone, Copy)]
@@ -53,8 +63,12 @@ pub(super) struct Columns {
 impl Columns {
     pub(super) fn measure(scene: &Scene<'_, '_>, cards: &Cards<'_>) -> Columns {
         let viewport = Viewport::of(scene.stage);
-        let mut left = if cards.control.is_empty() { space::LOOSE } else { control_width(scene) };
-        if is_slim(scene) {
+        let mut left = match cards.ring {
+            Some(ring) => ring_widths(scene, ring).iter().sum(),
+            None if cards.control.is_empty() => space::LOOSE,
+            None => control_width(scene),
+        };
+        if is_slim(scene) || cards.ring.is_some() {
             // There are no labels to take the room from, and the inner card's wires would cross the lanes.
             left += cards.control.len().saturating_sub(1) as f64 * STEP;
         }
@@ -62,6 +76,17 @@ impl Columns {
         let right = gap + clients_steps(cards) + CARD_WIDTH;
         Columns { left, lanes: (viewport.content_width() - left - right).min(MAX_LANE_WIDTH), right }
     }
+}
+
+/// The widths of a ring, and of the fan of wires between it and the lanes.
+fn ring_widths(scene: &Scene<'_, '_>, ring: ControlPlane) -> [f64; 2] {
+    let free = Viewport::of(scene.stage).content_width() - CARD_WIDTH - space::LOOSE;
+    let least = if ring.place == Place::ZooKeeper { MIN_FAN_WITH_TRUNK } else { MIN_FAN };
+    let mut widths = ring.widths().iter().copied();
+    let smallest = widths.clone().fold(f64::MAX, f64::min);
+    let width = widths.find(|width| free - width - least >= MIN_LANE_WIDTH).unwrap_or(smallest);
+    let most = if scene.shows(Sign::Sessions) { MAX_FAN } else { least };
+    [width, (free - width - AMPLE_LANE_WIDTH).clamp(least, most)]
 }
 
 /// A former controller takes its room from the labels, so that the lanes hold still.
@@ -86,7 +111,13 @@ pub(super) fn is_slim(scene: &Scene<'_, '_>) -> bool {
 
 /// How far the controller's card reaches over the heads of the lanes.
 pub(super) fn overhang(scene: &Scene<'_, '_>) -> f64 {
-    if scene.shows(Sign::Controller) { CONTROL_CARD_WIDTH - control_width(scene) } else { 0.0 }
+    let width = match ring(scene) {
+        Some(ring) if ring.place == Place::ZooKeeper => ring_widths(scene, ring)[1],
+        Some(ring) => ring_widths(scene, ring).iter().sum(),
+        None if scene.shows(Sign::Controller) => control_width(scene),
+        None => CONTROL_CARD_WIDTH,
+    };
+    (CONTROL_CARD_WIDTH - width).max(0.0)
 }
 
 /// The space left of the partition's title. Beside the controller, a slim layout would have no room for that title.
@@ -100,7 +131,9 @@ pub(super) fn margins(scene: &Scene<'_, '_>, plan: &Plan<'_>) -> [f64; 2] {
     // A second card is a step further right, where the title starts.
     let is_beside_title = !is_slim(scene) && cards.control.len() <= 1;
     let title = if is_beside_title { Viewport::of(scene.stage).fonts.label_height(1) } else { 0.0 };
-    let control = cards.control.height() + space::HAIR - density.pill - title;
+    let is_covered = cards.ring.is_some() && overhang(scene) > 0.0;
+    let heading = if is_covered { density.controller.height(Viewport::of(scene.stage).fonts) } else { 0.0 };
+    let control = cards.control.height().max(heading) + space::HAIR - density.pill - title;
     let producers =
         cards.producers.height() + density.clearance - heading::height(scene, *density) - density.steps;
     let lower = cards.lower_control.height().max(cards.consumers.height())
@@ -119,8 +152,10 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
     let mut right = middle.cut_right(columns.right);
     right = right.cut_right(clients_steps(cards) + CARD_WIDTH);
     middle.cut_top(margins(scene, plan)[0]);
+    let lanes = middle.cut_top(plan.lanes_height());
+    let ring = cards.ring.map(|ring| (ring.place, draw_ring(scene, canvas, plan, row, &mut left, ring)));
     let mut ports = Vec::new();
-    replicas::draw(scene, canvas, &mut ports, plan, row, middle.cut_top(plan.lanes_height()));
+    replicas::draw(scene, canvas, &mut ports, plan, row, lanes);
 
     // The wires of the upper and the lower corner pass each other. Those that stay are on the outside.
     let [upper_indent, lower_indent] =
@@ -135,7 +170,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
     ];
     let keepers =
         cards.control.len() + if scene.view.ensemble.is_some() { cards.lower_control.len() } else { 0 };
-    let keeper = (keepers > 0 && scene.shows(Sign::Sessions)).then(|| ports.len() + keepers - 1);
+    let mut keeper = (keepers > 0).then(|| ports.len() + keepers - 1);
     let mut trunks = Vec::new();
     for corner in corners {
         for (port, trunk) in corner.draw(scene, canvas) {
@@ -143,26 +178,63 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
             trunks.push(trunk);
         }
     }
+    let mut control_zone = between(canvas, left, &cards.control, &cards.lower_control);
+    if let Some((place, drawn)) = &ring {
+        keeper = Some(ports.len());
+        ports.push(Port::of_card(*place, drawn.area));
+        trunks.push(Trunk { start: drawn.port, free_from: drawn.port.y, is_level: true });
+        control_zone
+            .cut_top((left.y + plan.density.controller.height(canvas.fonts) - control_zone.y).max(0.0));
+    }
+    let has_trunks = ring.is_none() || !cards.control.is_empty();
+    control_zone.cut_left(if has_trunks { TRUNK_WIDTH.min(left.w) } else { space::TIGHT });
+    control_zone.cut_right(space::HAIR);
     if !cards.lower_control.is_empty() {
         canvas.footer.cut_left(lower_left.right() + space::TIGHT - canvas.footer.x);
     }
     if !cards.consumers.is_empty() {
         canvas.footer.cut_right(canvas.footer.right() - right.x + space::TIGHT);
     }
-    left.cut_left(TRUNK_WIDTH.min(left.w));
-    left.cut_right(space::HAIR);
     right.cut_right(TOKEN_WIDTH + clients_steps(cards));
     let wiring = Rc::new(Wiring {
-        session_keeper: keeper.map(|index| ports[index].place),
+        session_keeper: if scene.shows(Sign::Sessions) {
+            keeper.map(|index| ports[index].place)
+        } else {
+            None
+        },
         ports,
         trunks,
-        control_zone: between(canvas, left, &cards.control, &cards.lower_control),
+        control_zone,
         data_zone: between(canvas, right, &cards.producers, &cards.consumers),
         hubs: wires::hubs(scene, row),
         leaders: wires::believed_leaders(scene, row),
     });
     canvas.tracks = wiring.clone();
     wires::draw(scene, canvas, row, &wiring);
+    if let Some((_, drawn)) = ring {
+        drawn.wires.join(canvas);
+    }
+}
+
+/// Draws a ring below its heading, and takes its width from the `left` column.
+fn draw_ring(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    plan: &Plan<'_>,
+    row: &PartitionView,
+    left: &mut Rect,
+    ring: ControlPlane,
+) -> DrawnRing {
+    let mut column = left.cut_left(ring_widths(scene, ring)[0]);
+    column.cut_bottom(canvas.footer.h + space::HAIR);
+    // ZooKeeper's heading leaves the corner's width to the controller.
+    let (form, width) = match ring.place {
+        Place::ZooKeeper => (CardForm::Low(3), column.w + PASSING - space::HAIR),
+        _ => (plan.density.controller, column.w.max(CONTROL_CARD_WIDTH)),
+    };
+    let heading = Rect { w: width, ..column.cut_top(form.height(canvas.fonts)) };
+    ring.heading(scene, control::ring_facts(scene, canvas, row)).draw(scene, canvas, heading, form);
+    ring.draw_ring(scene, canvas, column, 1.0)
 }
 
 /// The part of a column that its cards and the footer leave free.
@@ -201,7 +273,11 @@ impl Corner<'_> {
         }
         let ports = self.stack.draw(scene, canvas, &areas);
         let figures = &canvas.figures[canvas.figures.len() - ports.len()..];
-        let trunks = figures.iter().map(|figure| Trunk { start: figure.area.at(0.5, inner_side), free_from });
+        let trunks = figures.iter().map(|figure| Trunk {
+            start: figure.area.at(0.5, inner_side),
+            free_from,
+            is_level: false,
+        });
         ports.into_iter().zip(trunks).collect()
     }
 }

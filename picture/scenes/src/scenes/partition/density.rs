@@ -32,6 +32,8 @@ pub(super) struct Density {
     pub(super) controller: CardForm,
     pub(super) producer: CardForm,
     pub(super) consumer: CardForm,
+    /// The index of a ring's height in a single column. Without one, cards take the ring's place.
+    pub(super) ring: Option<usize>,
     /// The most producers, and the most consumers.
     pub(super) max_clients: usize,
 }
@@ -52,6 +54,7 @@ const SPACIOUS: Density = Density {
     controller: CardForm::Low(2),
     producer: CardForm::Low(2),
     consumer: CardForm::Low(2),
+    ring: Some(0),
     max_clients: 4,
 };
 const REGULAR: Density = Density {
@@ -129,6 +132,7 @@ const SHORT_CARDS: Density = Density {
     lane_height: 47.0,
     ruler: 14.0,
     controller: CardForm::OneLine,
+    ring: Some(1),
     ..SHORT_CLIENTS
 };
 const NO_TALLY: Density = Density { tally_line: 0.0, steps: 0.0, outside_heading: 0.0, ..SHORT_CARDS };
@@ -142,6 +146,8 @@ pub(super) const NARROW: &[Density] = &[
     SHORT_CARDS,
     NO_TALLY,
     NO_NOTES,
-    Density { max_clients: 1, ..NO_NOTES },
-    Density { max_clients: 1, ..NO_RULER },
+    Density { ring: Some(2), ..NO_NOTES },
+    Density { ring: Some(2), max_clients: 1, ..NO_NOTES },
+    Density { ring: None, max_clients: 1, ..NO_NOTES },
+    Density { ring: None, max_clients: 1, ..NO_RULER },
 ];

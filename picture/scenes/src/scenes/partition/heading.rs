@@ -2,14 +2,12 @@
 
 use super::corners::{overhang, title_indent};
 use super::density::Density;
-use super::lane::LaneAreas;
+use super::isr::{Isr, on_paper};
 use super::records::{self, Window};
 use super::{marks, shows_election, shows_isr};
-use crate::controls::CARET_WIDTH;
-use crate::geometry::{Point, Rect};
+use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::card;
-use crate::parts::ground::{self, Membership};
 use crate::parts::landmarks::Landmark;
 use crate::parts::slots::Align;
 use crate::picture::layout::{Viewport, line_height, space};
@@ -19,7 +17,6 @@ use crate::state::partitions::high_watermark;
 use crate::text::{bold_width_of, fit_partition};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::PartitionView;
-use kraftscope_words::Sign;
 
 /// The most of its line that the partition's name takes in a single column.
 const NAME_SHARE: f64 = 0.35;
@@ -32,8 +29,7 @@ pub(super) struct Heading<'h> {
     pub(super) density: Density,
     pub(super) window: Window,
     pub(super) area: Rect,
-    /// The lanes of the ISR, or all lanes if it is not shown.
-    pub(super) in_sync: &'h [LaneAreas],
+    pub(super) isr: &'h Isr<'h>,
 }
 
 pub(super) fn height(scene: &Scene<'_, '_>, density: Density) -> f64 {
@@ -59,17 +55,16 @@ impl Heading<'_> {
         self.name(canvas, &mut area, head_width, fonts.text);
         let mut slot = area;
         if shows_isr(scene) {
-            self.isr_area(canvas, ruler.y);
+            self.isr.draw_area(scene, canvas, self.area, ruler.y);
             slot = area.cut_right(card::slot_width(fonts).max(area.w - ISR_TITLE_WIDTH).min(area.w));
-            if let Some(title) = self.isr_title(scene, canvas, area) {
-                canvas.add("isr title", Layer::Front, None, on_paper(title));
-            }
+            let texts = self.isr.first_title(scene, canvas, area);
+            canvas.add("isr title", Layer::Front, None, texts.into_iter().flat_map(on_paper).collect());
         }
         canvas.reserve_slot(place, slot, Align::Left);
-        if let Some(text) = self.watermark_text(scene, canvas) {
+        if let Some(text) = self.watermark_text(scene, canvas, top.w) {
             let x = self.window.boundary(high_watermark(self.row));
-            let last =
-                self.in_sync.last().filter(|lane| shows_election(scene) && lane.line_below().is_some());
+            let last = self.isr.last_member().map(|lane| lane.areas);
+            let last = last.filter(|lane| shows_election(scene) && lane.line_below().is_some());
             let bottom = last.map_or(self.bottom(), |lane| lane.shelf.bottom() + space::TIGHT);
             let is_named = !scene.stage.is_plain();
             let start = if is_named { area.y - space::LOOSE } else { ruler.middle().y };
@@ -93,7 +88,7 @@ impl Heading<'_> {
         canvas.reserve_slot(place, line, Align::Left);
         records::ruler(scene, canvas, self.row, self.window, area);
         let mut idle = Vec::new();
-        if let Some(text) = self.watermark_text(scene, canvas) {
+        if let Some(text) = self.watermark_text(scene, canvas, area.w) {
             let x = self.window.boundary(high_watermark(self.row));
             let mut shapes = vec![marks::vertical(x, area.y, area.bottom(), Paint::Ink)];
             if self.density.pill > 0.0 {
@@ -110,22 +105,21 @@ impl Heading<'_> {
                 line.cut_right(space::TIGHT);
             }
             canvas.add("hw", Layer::Marker, None, shapes);
-            let members = self.row.copies.iter().filter(|copy| copy.in_isr || !shows_isr(scene));
-            for (copy, lane) in members.zip(self.in_sync) {
-                let piece = marks::vertical(x, lane.records.y, lane.records.bottom(), Paint::Ink);
-                canvas.add(format!("hw {}", copy.broker), Layer::Marker, Some(copy.broker), vec![piece]);
+            for lane in self.isr.lanes.iter().filter(|lane| lane.is_member) {
+                let piece = marks::vertical(x, lane.areas.records.y, lane.areas.records.bottom(), Paint::Ink);
+                canvas.add(format!("hw {}", lane.broker), Layer::Marker, Some(lane.broker), vec![piece]);
             }
         }
         if shows_isr(scene) {
-            self.isr_area(canvas, line.bottom());
-            idle.extend(self.isr_title(scene, canvas, line));
+            self.isr.draw_area(scene, canvas, self.area, line.bottom());
+            idle.extend(self.isr.first_title(scene, canvas, line));
         }
         canvas.add_idle(place, idle);
     }
 
     /// The lower edge of the lanes that are in sync.
     fn bottom(&self) -> f64 {
-        self.in_sync.last().map_or(self.area.bottom() - self.density.gap, |lane| lane.body.bottom())
+        self.isr.last_member().map_or(self.area.bottom() - self.density.gap, |lane| lane.areas.body.bottom())
     }
 
     /// Writes the partition's name at the start of `line`, and removes that part from it.
@@ -142,66 +136,21 @@ impl Heading<'_> {
             "title",
             Layer::Front,
             None,
-            on_paper(Shape::text(area.at(0.0, 0.5), text, size, Paint::Ink).bold()),
+            on_paper(Shape::text(area.at(0.0, 0.5), text, size, Paint::Ink).bold()).into(),
         );
     }
 
-    /// The area of the ISR. Without members, it still encloses the ruler.
-    fn isr_area(&self, canvas: &mut Canvas<'_>, top: f64) {
-        let padding = self.density.frame;
-        let bottom = (self.bottom() + padding.min(space::TIGHT)).max(self.area.bottom() + 1.0);
-        let corner = Point::new(self.area.right() + padding, bottom);
-        let area = Rect::spanning(Point::new(self.area.x - padding, top), corner);
-        let frame = ground::area(area, Membership::InSync);
-        canvas.add("isr", Layer::Ground, None, vec![frame]);
-        let members = self.row.copies.iter().filter(|copy| copy.in_isr).map(|copy| copy.broker);
-        canvas.explain(Place::Scene, |canvas| {
-            canvas.stage.titled("ISR".to_owned(), [canvas.stage.node_list(members)])
-        });
-    }
-
-    /// The longest title that fits. It has the minimum once `acks` is known.
-    fn isr_title(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, line: Rect) -> Option<Shape> {
-        let size = canvas.fonts.small;
-        let is_too_small = self.row.isr.len() < self.row.min_isr;
-        // A minimum of one would mislead a reader who does not know yet what a commit waits for.
-        let is_minimum_notable =
-            self.row.min_isr > 1 || (self.row.replicas.len() > 1 && scene.shows(Sign::HighWatermark));
-        let keys = if is_too_small {
-            ["isr.short", "isr.minimum.brief"]
-        } else if scene.belief.is_some_and(|belief| !belief.has_sessions) {
-            ["belief.isr", "belief.isr.brief"]
-        } else if is_minimum_notable && scene.shows(Sign::Acks) {
-            ["isr.minimum", "isr.minimum.brief"]
-        } else {
-            ["isr", "isr.brief"]
+    /// It says that the watermark lags only if its pill then has at most this width.
+    fn watermark_text(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>, width: f64) -> Option<String> {
+        let [plain, lagging] = match scene.view.mode.replication() {
+            ReplicationPlane::Isr => ["hw", "hw.lagging"],
+            ReplicationPlane::Raft => ["commit-index", "commit-index.lagging"],
         };
-        let mut titles =
-            keys.into_iter().map(|key| canvas.stage.count(key, self.row.min_isr)).chain(["ISR".to_owned()]);
-        let caret = if keys[1] == "isr.minimum.brief" { CARET_WIDTH - space::TIGHT } else { 0.0 };
-        let title = titles.find(|title| bold_width_of(title, size) + caret <= line.w)?;
-        canvas.landmark(Landmark::Isr(self.row.partition), Rect { w: bold_width_of(&title, size), ..line });
-        Some(
-            Shape::text(line.at(0.0, 0.5), title, size, if is_too_small { Paint::Bad } else { Paint::Ok })
-                .bold(),
-        )
+        let text = |key| canvas.stage.count(key, high_watermark(self.row));
+        let remark = marks::is_watermark_lagging(self.row).then(|| text(lagging));
+        let remark = remark.filter(|text| pill_width(canvas, text) <= width);
+        marks::is_watermark_drawn(scene, self.row).then(|| remark.unwrap_or_else(|| text(plain)))
     }
-
-    fn watermark_text(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> Option<String> {
-        let is_lagging = marks::is_watermark_lagging(self.row);
-        let key = match scene.view.mode.replication() {
-            ReplicationPlane::Isr if is_lagging => "hw.lagging",
-            ReplicationPlane::Isr => "hw",
-            ReplicationPlane::Raft if is_lagging => "commit-index.lagging",
-            ReplicationPlane::Raft => "commit-index",
-        };
-        marks::is_watermark_drawn(scene, self.row).then(|| canvas.stage.count(key, high_watermark(self.row)))
-    }
-}
-
-/// A text on a ground that hides the high watermark's line.
-fn on_paper(text: Shape) -> Vec<Shape> {
-    vec![Shape::rect(text.text_area().unwrap_or_default().grow(space::HAIR), 0.0, Paint::Paper), text]
 }
 
 fn pill_width(canvas: &Canvas<'_>, text: &str) -> f64 {

@@ -143,7 +143,7 @@ impl LaneForm {
                 + space::LOOSE;
             head + f64::from(density.min_records) * SQUEEZED_PITCH
         };
-        if scene.is_narrow() || scene.stage.subject.partition().is_none() {
+        if scene.is_narrow() || scene.partition.is_none() {
             LaneForm::Headed
         } else if density.is_flat && width >= flat_from {
             LaneForm::Flat

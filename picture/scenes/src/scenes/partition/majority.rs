@@ -34,7 +34,7 @@ pub(super) fn draw(
 ) {
     let mut tallies = tallies(scene, row, voters, has_tally_on_record);
     tallies.order_by(|tally| tally.candidate);
-    tally::draw_side_by_side(canvas, &tallies, area);
+    tally::draw_side_by_side(scene, canvas, &tallies, area);
 }
 
 /// The tallies of this moment.

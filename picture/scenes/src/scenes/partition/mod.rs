@@ -1,4 +1,5 @@
-//! The Partition scene, with one lane for each replica, and the Logs scene, with one lane for each partition.
+//! The Partition scene, with one lane for each replica, and the Logs scene, with one lane for each partition. The Cluster
+//! scene of a single partition is its Partition scene, with a lane for every broker.
 //!
 //! `plan` chooses a `density` for the lanes and the `cards`, and `replicas` or `logs` draws the lanes. A wide Partition
 //! scene has its cards in the `corners`, and `wires` along its `wiring`. A wide Logs scene has a `fan` of wires, and in a
@@ -12,6 +13,7 @@ mod density;
 mod fan;
 mod gutter;
 mod heading;
+mod isr;
 mod lane;
 mod logs;
 mod majority;
@@ -25,15 +27,20 @@ mod timer;
 mod wires;
 mod wiring;
 
+use super::control::ControlPlane;
 use crate::RecordLabel;
+use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::picture::layout::space;
 use gutter::SharedTrack;
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::ReplicationPlane;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{Health, PartitionView};
 use kraftscope_words::Sign;
 use plan::Plan;
-use ports::NARROW_TOKEN_WIDTH;
+use ports::{NARROW_TOKEN_WIDTH, Port};
 use std::rc::Rc;
 
 /// The most partitions that the Logs scene shows.
@@ -41,7 +48,7 @@ const MAX_LANES: usize = 6;
 
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let rows: Vec<&PartitionView> = scene.stage.subject.partitions(scene.view).take(MAX_LANES).collect();
-    let partition = scene.stage.subject.partition().and(rows.first().copied());
+    let partition = scene.partition.and(rows.first().copied());
     let plan = Plan::choose(scene, &rows, partition);
     let mut canvas = Canvas::new(scene, plan.height(scene));
     canvas.by_key = partition.is_none();
@@ -62,12 +69,16 @@ fn draw_column(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'_>, 
     let x = canvas.picture.width - NARROW_TOKEN_WIDTH / 2.0;
     area.cut_right(NARROW_TOKEN_WIDTH - space::SNUG);
     let mut ports = Vec::new();
+    let ring = cards.ring.zip(rows.first()).map(|(ring, row)| {
+        let block = area.cut_top(cards.block_height).cut_top(cards.block_height - plan.density.gap);
+        let drawn = ring.draw_block(scene, canvas, block, 1.0, control::ring_facts(scene, canvas, row));
+        ports.push(Port::of_card(ring.place, Rect::around(drawn.port, 0.0, 0.0)));
+        drawn.wires
+    });
     let upper = [&cards.control, &cards.producers].map(|stack| (stack, stack.cut_from(&mut area)));
     let lanes = area.cut_top(plan.lanes_height());
     match rows.first() {
-        Some(row) if scene.stage.subject.partition().is_some() => {
-            replicas::draw(scene, canvas, &mut ports, plan, row, lanes)
-        }
+        Some(row) if scene.partition.is_some() => replicas::draw(scene, canvas, &mut ports, plan, row, lanes),
         _ => logs::draw(scene, canvas, &mut ports, plan, rows, lanes),
     }
     let lower = cards.consumers.cut_from(&mut area.cut_bottom(cards.consumers.height()));
@@ -75,6 +86,34 @@ fn draw_column(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'_>, 
         ports.extend(stack.draw(scene, canvas, &areas));
     }
     canvas.tracks = Rc::new(SharedTrack { x, ports });
+    if let Some(wires) = ring {
+        wires.join(canvas);
+    }
+}
+
+/// The control plane, if it is drawn as a ring. A lesson needs only the active controller.
+fn ring(scene: &Scene<'_, '_>) -> Option<ControlPlane> {
+    let stage = scene.stage;
+    let is_whole = stage.subject == Subject::Cluster || (stage.is_plain() && scene.shows(Sign::Controller));
+    // Beside both ZooKeeper's ring and the wires of its controller, slim lanes would have three records.
+    let is_crowded = scene.view.ensemble.is_some() && !scene.is_narrow() && corners::is_slim(scene);
+    let has_room = !is_crowded && !stage.is_bare();
+    if is_whole && has_room && !stage.hidden.contains(&Sign::Controller) {
+        ControlPlane::of(scene)
+    } else {
+        None
+    }
+}
+
+/// The brokers that have a lane, in their order.
+fn brokers<'v>(scene: &Scene<'_, 'v>, row: &PartitionView) -> Vec<NodeId> {
+    let all = scene.view.brokers.iter().map(|broker| broker.id);
+    let mut brokers: Vec<NodeId> = row.copies.iter().map(|copy| copy.broker).collect();
+    if scene.stage.subject == Subject::Cluster {
+        brokers.extend(all.filter(|id| row.copies.iter().all(|copy| copy.broker != *id)));
+    }
+    brokers.order();
+    brokers
 }
 
 /// Whether partitions have an ISR, and the lesson has introduced it. A client does not know it.

@@ -4,7 +4,7 @@ use super::cards::Cards;
 use super::corners::{self, Columns};
 use super::density::{self, Density};
 use super::lane::LaneStyle;
-use super::{confirmations, fan, heading, majority, names_epochs, shows_election, shows_isr};
+use super::{brokers, confirmations, fan, heading, majority, names_epochs, shows_election, shows_isr};
 use crate::parts::canvas::Scene;
 use crate::parts::{gauges, tier};
 use crate::picture::layout::{Viewport, extent, space};
@@ -80,7 +80,7 @@ impl<'v> Plan<'v> {
             // Their texts need the width of five records.
             density.min_records = 5;
         }
-        let lane_count = partition.map_or(rows.len(), |row| row.copies.len());
+        let lane_count = partition.map_or(rows.len(), |row| brokers(scene, row).len());
         let majority = (density.gap - space::HAIR).max(space::HAIR) + majority::height(viewport, lane_count);
         let below_lanes = if shows_election(scene) { majority } else { 0.0 };
         let surroundings = match partition {
@@ -104,14 +104,15 @@ impl<'v> Plan<'v> {
 
     /// The height of all cards, one below the other.
     pub(super) fn cards_height(&self) -> f64 {
-        self.cards.control.outer_height()
+        self.cards.block_height
+            + self.cards.control.outer_height()
             + self.cards.producers.outer_height()
             + self.cards.consumers.outer_height()
     }
 
     /// The height of the column that has the lanes.
     fn column_height(&self, scene: &Scene<'_, '_>) -> f64 {
-        let cards = match scene.stage.subject.partition() {
+        let cards = match scene.partition {
             _ if scene.is_narrow() => self.cards_height(),
             Some(_) => corners::margins(scene, self).iter().sum(),
             None => 0.0,
@@ -120,7 +121,7 @@ impl<'v> Plan<'v> {
     }
 
     pub(super) fn height(&self, scene: &Scene<'_, '_>) -> f64 {
-        if scene.stage.subject.partition().is_some() || scene.is_narrow() {
+        if scene.partition.is_some() || scene.is_narrow() {
             return self.column_height(scene);
         }
         let spread = fan::spread(Viewport::of(scene.stage).content_height());

@@ -98,6 +98,11 @@ impl Window {
         Window { columns: self.columns.with_pin(scene, row.partition), ..self }
     }
 
+    /// The first of its consecutive offsets.
+    pub(super) const fn first(self) -> Offset {
+        Offset(self.columns.first)
+    }
+
     pub(super) fn shows(self, offset: Offset) -> bool {
         self.columns.shows(offset)
     }

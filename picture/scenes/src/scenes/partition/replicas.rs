@@ -1,16 +1,17 @@
-//! The lanes of the Partition scene: the replicas in the ISR, and below them the others.
+//! The lanes of the Partition scene: one for each broker, in their order.
 
 use super::confirmations::{self, Confirmations};
 use super::heading::{self, Heading};
+use super::isr::{Isr, Lane, is_eligible, is_outside};
 use super::lane::{Head, LaneAreas};
 use super::plan::Plan;
 use super::ports::Port;
 use super::records::{self, Window};
 use super::timer::Member;
-use super::{majority, marks, names_epochs, shows_election, shows_isr, status};
+use super::{brokers, corners, majority, marks, names_epochs, shows_election, shows_isr, status};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::facts::{self, Fact};
+use crate::parts::facts::Fact;
 use crate::parts::figure::{self, Figure, Rank};
 use crate::parts::landmarks::Landmark;
 use crate::parts::voter::{self, Voter};
@@ -22,12 +23,14 @@ use crate::script::Target;
 use crate::state::partitions::{crowned, framed, high_watermark};
 use crate::text::bold_width_of;
 use kraftscope_core::beats::Kind;
-use kraftscope_core::id::Offset;
-use kraftscope_core::view::{PartitionView, ReplicaRole, ReplicaView};
+use kraftscope_core::id::{NodeId, Offset, TopicPartition};
+use kraftscope_core::view::{Health, PartitionView, ReplicaRole, ReplicaView};
 use kraftscope_words::Sign;
 
 /// The width of an election's steps. They are above the lanes' heads, clear of the commit's pill.
 const STEPS_WIDTH: f64 = 270.0;
+/// How many of the leader's records stay in view beside a much longer log.
+const LEADER_RECORDS: u64 = 2;
 const ELR: &str = "ELR";
 /// The radius of a session ring, as a part of its square. The rest is for the width of its line.
 const RING_RADIUS: f64 = 0.44;
@@ -44,6 +47,7 @@ pub(super) fn draw(
     let voters = if shows_election(scene) { voters(scene, row) } else { Vec::new() };
     if density.steps > 0.0 {
         let mut line = area.cut_top(density.steps);
+        line.cut_left(if canvas.narrow { 0.0 } else { corners::overhang(scene) });
         let strip = if canvas.narrow { line } else { line.cut_left(STEPS_WIDTH) };
         election::draw_steps(scene, canvas, &voters, strip);
     }
@@ -51,30 +55,21 @@ pub(super) fn draw(
     let tally_line = area.cut_bottom(density.tally_line).cut_bottom(confirmations::HEIGHT);
     let mut cells = framed(scene.framing, row).copies.iter().flat_map(|copy| &copy.log.cells);
     let has_epochs = names_epochs(scene) && cells.any(|cell| cell.epoch.0 > 0);
-    let (inside, outside): (Vec<&ReplicaView>, Vec<&ReplicaView>) =
-        row.copies.iter().partition(|copy| !is_outside(scene, copy));
-    let mut lanes = Vec::new();
-    for index in 0..row.copies.len() {
-        if index == inside.len() {
-            area.cut_top(density.frame);
-            let mut line = area.cut_top(density.outside_heading);
-            // A crown can rise into the line.
-            line.cut_left(if canvas.narrow { 0.0 } else { plan.lane.figure_end() });
-            outside_heading(scene, canvas, row, line);
-        }
-        lanes.push(plan.lane.arrange(area.cut_top(plan.lane.height), 0.0, has_epochs));
-        area.cut_top(density.gap);
-    }
-    let Some(first) = lanes.first() else { return };
-    let window = window(scene, canvas, row, first);
-    Heading { row, density, window, area: heading, in_sync: &lanes[..inside.len()] }.draw(scene, canvas);
-    let last_inside = inside.last().map(|copy| copy.broker);
+    let isr = arrange(scene, canvas, plan, row, &mut area, has_epochs);
+    let Some(first) = isr.lanes.first() else { return };
+    let window = window(scene, canvas, row, &first.areas);
+    Heading { row, density, window, area: heading, isr: &isr }.draw(scene, canvas);
+    isr.draw_second_title(scene, canvas);
+    let last_inside = isr.last_member().map(|lane| lane.broker);
 
     let mut has_tally_on_record = false;
-    let stack: Vec<_> =
-        inside.iter().chain(&outside).zip(&lanes).map(|(copy, lane)| (copy.broker, lane.body)).collect();
+    let stack: Vec<_> = isr.lanes.iter().map(|lane| (lane.broker, lane.areas.body)).collect();
     split::tear_stack(canvas, scene.view, &stack, density.gap);
-    for (copy, lane) in inside.into_iter().chain(outside).zip(&lanes) {
+    for Lane { broker, copy, areas: lane, .. } in &isr.lanes {
+        let Some(copy) = *copy else {
+            ports.extend(spare(scene, canvas, *broker, lane, window));
+            continue;
+        };
         let mut facts = status::facts(scene, canvas, row, copy);
         let member = Member::of(scene, &voters, copy);
         let mut description: Vec<String> = facts.iter().map(|fact| fact.text.clone()).collect();
@@ -90,11 +85,11 @@ pub(super) fn draw(
             let fact = Fact::new(canvas.stage.count("last-epoch.long", last.epoch), Paint::Quiet);
             facts.insert(1, fact.or_brief(canvas.stage.count("last-epoch", last.epoch)));
         }
-        if is_outside(scene, copy) && density.outside_heading <= 0.0 {
-            facts.push(Fact::new(canvas.stage.text("outside"), Paint::Bad));
+        if is_outside(scene, copy) && !isr.is_titled(copy.broker) {
+            facts.insert(1, Fact::new(canvas.stage.text("outside"), Paint::Bad));
         }
         // The details end before whatever else is below the shelf.
-        let is_crossed = scene.shows(Sign::HighWatermark) && !is_outside(scene, copy);
+        let is_crossed = scene.shows(Sign::HighWatermark) && Some(copy.broker) <= last_inside;
         let mut limit = if is_crossed { window.boundary(high_watermark(row)) } else { lane.shelf.right() };
         let mut resumes = limit;
         match Confirmations::of(scene, row, copy) {
@@ -128,7 +123,8 @@ pub(super) fn draw(
             limit: limit - space::NORMAL,
             refuge,
         };
-        head(scene, canvas, row, copy, *lane, own, member);
+        let tag = is_eligible(scene, row, copy).then_some(row.partition);
+        head(scene, canvas, (copy.broker, copy.health), tag, *lane, own, member);
         ports.push(lane.port(copy.broker.into(), window, copy.log.end));
         records::draw(scene, canvas, row, copy, lane, window);
         if let Some(line) = lane.notes {
@@ -138,7 +134,7 @@ pub(super) fn draw(
         gauges::draw(scene, canvas, row.partition, copy.broker, lane.gauges);
     }
     if shows_election(scene) {
-        let line = area.cut_bottom(majority::height(Viewport::of(scene.stage), row.copies.len()));
+        let line = area.cut_bottom(majority::height(Viewport::of(scene.stage), isr.lanes.len()));
         majority::draw(scene, canvas, row, &voters, line, has_tally_on_record);
     }
     if row.remote.is_some() {
@@ -146,6 +142,65 @@ pub(super) fn draw(
         tier::draw(scene, canvas, row, store);
         ports.push(Port::of_card(Place::Store, tier::segment_row(canvas, store)));
     }
+}
+
+/// Cuts the lanes from `area`, with a line where the first run of members or of others ends.
+fn arrange<'v>(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    plan: &Plan<'_>,
+    row: &'v PartitionView,
+    area: &mut Rect,
+    has_epochs: bool,
+) -> Isr<'v> {
+    let density = plan.density;
+    let mut isr = Isr { row, density, lanes: Vec::new(), second_title: None };
+    let mut has_break = !shows_isr(scene);
+    for broker in brokers(scene, row) {
+        let copy = row.copies.iter().find(|copy| copy.broker == broker);
+        let is_member = copy.is_some_and(|copy| !is_outside(scene, copy));
+        if !has_break && isr.lanes.last().is_some_and(|last| last.is_member != is_member) {
+            has_break = true;
+            let mut line = area.cut_top(density.frame + density.outside_heading);
+            // The title keeps its distance from the edge of the area, which is above or below it.
+            let lift = if is_member {
+                density.frame + space::HAIR
+            } else if canvas.narrow {
+                space::HAIR
+            } else {
+                -space::HAIR
+            };
+            line = line.cut_bottom(density.outside_heading);
+            // A crown can rise into the line.
+            line.cut_left(if canvas.narrow && !is_member { 0.0 } else { plan.lane.figure_end() });
+            let line = Rect { y: line.y - lift, ..line.inset(space::TIGHT, 0.0) };
+            isr.second_title = (line.h > 0.0).then_some(line);
+        }
+        let areas = plan.lane.arrange(area.cut_top(plan.lane.height), 0.0, has_epochs);
+        isr.lanes.push(Lane { broker, copy, is_member, areas });
+        area.cut_top(density.gap);
+    }
+    isr
+}
+
+/// Draws the lane of a broker without a replica, and returns its port.
+fn spare(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    id: NodeId,
+    lane: &LaneAreas,
+    window: Window,
+) -> Option<Port> {
+    let broker = scene.view.brokers.iter().find(|broker| broker.id == id)?;
+    let facts = status::of_spare(scene, canvas, broker);
+    Figure::of(scene, id, broker.health).draw(canvas, id, lane.figure);
+    canvas.anchor(id, lane.body, &facts.iter().map(|fact| fact.text.as_str()).collect::<Vec<_>>());
+    ground::band(canvas, id, lane.band(), false);
+    // The high watermark may pass it.
+    let limit = window.left() - space::NORMAL;
+    let own = Head { place: id.into(), name: canvas.name(id), badge_width: 0.0, facts, limit, refuge: None };
+    head(scene, canvas, (id, broker.health), None, *lane, own, None);
+    Some(Port { open_end: None, ..lane.port(id.into(), window, Offset(0)) })
 }
 
 /// The members of a Raft group. One whose log directory is offline takes no part.
@@ -158,14 +213,6 @@ fn voters<'v>(scene: &Scene<'_, 'v>, row: &PartitionView) -> Vec<Voter<'v>> {
         voter.is_outdated &= crowned(row) != Some(voter.id);
     }
     voters
-}
-
-fn is_outside(scene: &Scene<'_, '_>, copy: &ReplicaView) -> bool {
-    shows_isr(scene) && !copy.in_isr
-}
-
-fn is_eligible(scene: &Scene<'_, '_>, row: &PartitionView, copy: &ReplicaView) -> bool {
-    is_outside(scene, copy) && scene.shows(Sign::Elr) && row.elr.contains(copy.broker)
 }
 
 /// The offsets that all lanes show.
@@ -182,6 +229,12 @@ fn window(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane:
     if !scene.is_after && own_start < own_end && own_end < end && !window.shows(Offset(own_end.0 - 1)) {
         return Window::new(canvas, lane.records, own_start, own_end).with_pin(scene, row);
     }
+    // The long tail of a deposed leader must not push its successor's records out of view.
+    let leader =
+        framed(scene.framing, row).copies.iter().find(|copy| copy.is_true_leader && scene.belief.is_none());
+    let hidden_end = leader.map(|leader| leader.log.end).filter(|end| *end < window.first());
+    let window =
+        hidden_end.map_or(window, |end| window.including(Offset(end.0.saturating_sub(LEADER_RECORDS))));
     let pinned = window.with_pin(scene, row);
     match confirmed_record(scene, row) {
         Some(offset) if !pinned.shows(offset) => window.including(offset),
@@ -199,31 +252,6 @@ fn confirmed_record(scene: &Scene<'_, '_>, row: &PartitionView) -> Option<Offset
     offsets.max().filter(|offset| {
         row.shown().is_some_and(|copy| copy.log.cells.iter().any(|cell| cell.offset == *offset))
     })
-}
-
-fn outside_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, line: Rect) {
-    if line.h <= 0.0 {
-        return;
-    }
-    let mut facts = vec![Fact::new(canvas.stage.text("outside"), Paint::Bad)];
-    if row.copies.iter().any(|copy| is_eligible(scene, row, copy)) {
-        facts.push(Fact::new(canvas.stage.text("elr.meaning"), Paint::Lead));
-    }
-    let lift = if canvas.narrow { space::HAIR } else { -space::HAIR };
-    let line = Rect { y: line.y - lift, ..line.inset(space::TIGHT, 0.0) };
-    let texts = facts::in_line(&facts, line, canvas.fonts.small);
-    for area in texts.iter().filter_map(Shape::text_area) {
-        canvas.landmark(Landmark::Isr(row.partition), area);
-    }
-    // With the size of the ISR in its key, it fades instead of sliding over a lane.
-    canvas.add(format!("outside {}", row.isr.len()), Layer::Front, None, texts);
-    canvas.explain(Place::Scene, |canvas| {
-        let outside = row.copies.iter().filter(|copy| is_outside(scene, copy)).map(|copy| copy.broker);
-        let remarks = facts[1..].iter().map(|fact| fact.text.clone());
-        canvas
-            .stage
-            .titled(facts[0].text.clone(), [canvas.stage.node_list(outside)].into_iter().chain(remarks))
-    });
 }
 
 /// A lane's figure, shelf and targets.
@@ -246,6 +274,7 @@ fn body(
         canvas.landmark(Landmark::Crown(Some(row.partition), id), figure::crown_area(lane.figure));
     }
     let shelf = ground::shelf(lane.shelf, scene.health(row.partition, copy));
+    let shelf = if is_outside(scene, copy) { ground::outside_isr(shelf) } else { shelf };
     canvas.add(format!("lane {id}"), Layer::Body, Some(id), vec![shelf]);
     let membership = if is_eligible(scene, row, copy) {
         canvas.stage.text("eligible")
@@ -267,40 +296,41 @@ fn body(
     canvas.target(Hit::Replica(row.partition, copy.broker), lane.records, String::new());
 }
 
-/// A broker's session or election timer, name and facts, with the tag of the ELR.
+/// A broker's session or election timer, name and facts, with a tag if it is in a partition's ELR.
 fn head(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
-    row: &PartitionView,
-    copy: &ReplicaView,
+    (id, health): (NodeId, Health),
+    elr: Option<TopicPartition>,
     mut lane: LaneAreas,
     mut head: Head,
     member: Option<Member<'_>>,
 ) {
     let fonts = canvas.fonts;
-    let id = copy.broker;
-    let has_tag = is_eligible(scene, row, copy);
     let has_ring = scene.shows(Sign::Sessions) && scene.belief.is_none_or(|belief| belief.has_sessions);
     let ring = if has_ring || member.is_some() { lane.cut_ring(fonts) } else { None };
     if let Some(member) = member {
         member.add_facts(scene, canvas, ring, &mut head.facts);
     }
-    if has_tag {
+    if elr.is_some() {
         head.badge_width = bold_width_of(ELR, fonts.small) + space::SNUG;
     }
     let badge = lane.draw_head(scene, canvas, head).badge;
-    if has_tag {
+    if let Some(partition) = elr {
         let text = Shape::text(badge.middle(), ELR, fonts.small, Paint::OnGold).bold().centred();
         let ground = Shape::rect(badge.inset(0.0, 1.0), space::TIGHT, Paint::Gold);
         canvas.add(format!("elr {id}"), Layer::Front, Some(id), vec![ground, text]);
-        canvas.landmark(Landmark::Membership(row.partition, id), badge);
+        canvas.landmark(Landmark::Membership(partition, id), badge);
     }
     if let Some((member, ring)) = member.zip(ring) {
         member.draw_ring(scene, canvas, ring);
     } else if let Some(ring) = ring {
         let is_fenced = scene.view.brokers.iter().any(|broker| broker.id == id && broker.fenced);
-        let left = parts::session_left(scene, id).or(is_fenced.then_some(0.0));
-        let shapes = parts::vitals(canvas, id, copy.health, ring.middle(), ring.w * RING_RADIUS, left);
+        // While no controller keeps the sessions, a ring is empty although its session has not expired.
+        let is_unkept = super::ring(scene).is_some() && scene.belief.is_none();
+        let left =
+            parts::session_left(scene, id).or(is_fenced.then_some(0.0)).or(is_unkept.then_some(f64::EPSILON));
+        let shapes = parts::vitals(canvas, id, health, ring.middle(), ring.w * RING_RADIUS, left);
         canvas.add(format!("session {id}"), Layer::Front, Some(id), shapes);
     }
 }

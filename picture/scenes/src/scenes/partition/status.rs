@@ -3,13 +3,15 @@
 use super::{marks, names_log_ends, shows_election, shows_isr};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::Fact;
-use crate::parts::{gauges, second_hand, sites};
+use crate::parts::{self, gauges, second_hand, sites};
 use crate::picture::Paint;
 use crate::state::network;
 use crate::state::partitions::crowned;
-use kraftscope_core::beats::Kind;
+use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::id::{NodeId, NodeList};
-use kraftscope_core::view::{BrokerPhase, Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
+use kraftscope_core::view::{
+    BrokerPhase, BrokerView, Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView,
+};
 use kraftscope_words::Sign;
 
 /// A replica's status, followed by the details that matter at the moment.
@@ -62,6 +64,21 @@ pub(super) fn facts(
     facts
 }
 
+/// The same for a broker without a replica.
+pub(super) fn of_spare(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Vec<Fact> {
+    let stage = canvas.stage;
+    let problem = |key| Fact::new(stage.text(key), Paint::Bad);
+    let mut facts = Vec::from_iter(parts::broker_label(canvas, broker.id, broker.health).map(Fact::from));
+    facts.extend(is_fenced(scene, broker.id).then(|| problem(fencing_key(scene))));
+    facts.extend(network::is_isolated(scene.view, broker.id).then(|| problem("no-network")));
+    facts.push(Fact::new(stage.text("meta.no-replica"), Paint::Quiet));
+    facts
+}
+
+fn fencing_key(scene: &Scene<'_, '_>) -> &'static str {
+    if scene.view.ensemble.is_some() { "cluster.no-session" } else { "fenced" }
+}
+
 /// The followers that keep a leader from committing its last record.
 pub(super) fn awaited(canvas: &Canvas<'_>, copy: &ReplicaView) -> Option<Fact> {
     let end = Some(copy.log.end);
@@ -72,13 +89,14 @@ pub(super) fn awaited(canvas: &Canvas<'_>, copy: &ReplicaView) -> Option<Fact> {
 }
 
 fn is_fenced(scene: &Scene<'_, '_>, id: NodeId) -> bool {
-    scene.shows(Sign::Sessions) && scene.view.brokers.iter().any(|broker| broker.id == id && broker.fenced)
+    let is_told = scene.shows(Sign::Sessions) || scene.stage.subject == Subject::Cluster;
+    is_told && scene.view.brokers.iter().any(|broker| broker.id == id && broker.fenced)
 }
 
 fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaView) -> Fact {
     let broker = scene.view.brokers.iter().find(|broker| broker.id == copy.broker);
     let is_fenced = is_fenced(scene, copy.broker);
-    let fencing_key = if scene.view.ensemble.is_some() { "cluster.no-session" } else { "fenced" };
+    let fencing_key = fencing_key(scene);
     let is_registering = scene.belief.is_none()
         && scene.view.ensemble.is_none()
         && broker.is_some_and(|broker| broker.phase == BrokerPhase::Starting);

@@ -59,9 +59,9 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Partiti
         draw_wire(scene, canvas, wiring, node, leader.into());
     }
     let Some(keeper) = wiring.session_keeper else { return };
-    for copy in &row.copies {
-        if scene.belief.is_none_or(|belief| belief.has_sessions || belief.node == copy.broker) {
-            draw_wire(scene, canvas, wiring, copy.broker, keeper);
+    for broker in super::brokers(scene, row) {
+        if scene.belief.is_none_or(|belief| belief.has_sessions || belief.node == broker) {
+            draw_wire(scene, canvas, wiring, broker, keeper);
         }
     }
 }
@@ -78,7 +78,10 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
                 view.zookeepers.iter().min_by_key(|server| (server.health != Health::Up, is_cut(server.id)));
             (best.map(|server| server.id), servers::has_majority(view))
         }
-        _ => (to.node(), to.node().is_some_and(|peer| !wire::has_failed(view, peer))),
+        _ => {
+            let peer = to.node().or_else(|| servers::active_controller(view));
+            (peer, peer.is_some_and(|peer| !wire::has_failed(view, peer)))
+        }
     };
     let ends = peer.map(|peer| [node.min(peer), node.max(peer)]);
     let is_working = is_served && !wire::has_failed(view, node) && !peer.is_some_and(is_cut);
@@ -103,7 +106,7 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
         let stage = canvas.stage;
         let name = match to {
             Place::ZooKeeper => "ZooKeeper".to_owned(),
-            _ => to.node().map_or_else(|| stage.text("controllers"), |peer| stage.words.node(peer)),
+            _ => peer.map_or_else(|| stage.text("controllers"), |peer| stage.words.node(peer)),
         };
         let key = if Some(to) == wiring.session_keeper { "say.heartbeat-wire" } else { "say.wire" };
         let mut facts = vec![stage.count(key, name)];

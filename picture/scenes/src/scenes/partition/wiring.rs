@@ -29,6 +29,8 @@ pub(super) struct Trunk {
     pub(super) start: Point,
     /// Where it has passed the other cards in its corner.
     pub(super) free_from: f64,
+    /// Whether it leaves sideways, as from a ring.
+    pub(super) is_level: bool,
 }
 
 #[derive(Debug)]
@@ -172,6 +174,7 @@ impl Tracks for Wiring {
         let hidden = |trunk: Trunk| (trunk.free_from - trunk.start.y).abs();
         let (mut path, mut margins) = match wire {
             Wire::Lanes { spoke, hub, reach } => (Curve::bow(spoke, hub, reach), [space::TIGHT; 2]),
+            Wire::Card { trunk, port } if trunk.is_level => (Curve::level(trunk.start, port), [0.0; 2]),
             Wire::Card { trunk, port } => {
                 let corner = Point::new(trunk.start.x, port.y);
                 // A wide turn would cut through the other cards of its corner.
@@ -182,6 +185,10 @@ impl Tracks for Wiring {
                     Curve::bends(&[trunk.start, corner, port])
                 };
                 (path, [hidden(trunk) - 1.0, 0.0])
+            }
+            Wire::Cards { upper, lower } if lower.is_level => {
+                let corner = Point::new(upper.start.x, lower.start.y);
+                (Curve::bends(&[upper.start, corner, lower.start]), [hidden(upper), 0.0])
             }
             Wire::Cards { upper, lower } => {
                 (Curve::upright(upper.start, lower.start), [hidden(upper), hidden(lower)])

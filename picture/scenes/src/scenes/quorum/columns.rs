@@ -52,6 +52,42 @@ pub(super) fn choose(required: &[u64], widths: Widths) -> Vec<Column> {
     shown.columns()
 }
 
+/// The columns for the first of the `wanted` offsets, as far as they fit, each with its own width. All other offsets are folded.
+pub(super) fn named(wanted: &[(u64, f64)], total: f64, fold: f64) -> Vec<Column> {
+    let mut shown: Vec<(u64, f64)> = Vec::new();
+    for &(offset, width) in wanted {
+        let Err(index) = shown.binary_search_by_key(&offset, |record| record.0) else { continue };
+        shown.insert(index, (offset, width));
+        if extent(&lay_out(shown.iter().copied(), [fold; 2])) > total {
+            shown.remove(index);
+            break;
+        }
+    }
+    lay_out(shown.into_iter(), [fold; 2])
+}
+
+/// The columns of these ascending offsets with their widths, and of the folds before and between them.
+fn lay_out(records: impl Iterator<Item = (u64, f64)>, [first_fold, fold]: [f64; 2]) -> Vec<Column> {
+    let mut columns = Vec::new();
+    let mut left = 0.0;
+    let mut next = 0;
+    for (offset, width) in records {
+        if offset > next {
+            let width = if next == 0 { first_fold } else { fold };
+            columns.push(Column { offsets: next..offset, is_fold: true, left, width });
+            left += width;
+        }
+        next = offset + 1;
+        columns.push(Column { offsets: offset..next, is_fold: false, left, width });
+        left += width;
+    }
+    columns
+}
+
+fn extent(columns: &[Column]) -> f64 {
+    columns.last().map_or(0.0, |column| column.left + column.width)
+}
+
 struct Selection {
     /// In ascending order.
     offsets: Vec<u64>,
@@ -93,23 +129,10 @@ impl Selection {
     }
 
     fn width(&self) -> f64 {
-        self.columns().last().map_or(0.0, |column| column.left + column.width)
+        extent(&self.columns())
     }
 
     fn columns(&self) -> Vec<Column> {
-        let mut columns = Vec::new();
-        let mut left = 0.0;
-        let mut next = 0;
-        for &offset in &self.offsets {
-            if offset > next {
-                let width = if next == 0 { self.first_fold } else { self.fold };
-                columns.push(Column { offsets: next..offset, is_fold: true, left, width });
-                left += width;
-            }
-            next = offset + 1;
-            columns.push(Column { offsets: offset..next, is_fold: false, left, width: self.record });
-            left += self.record;
-        }
-        columns
+        lay_out(self.offsets.iter().map(|offset| (*offset, self.record)), [self.first_fold, self.fold])
     }
 }

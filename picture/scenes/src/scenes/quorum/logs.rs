@@ -1,19 +1,19 @@
-//! The voters' logs, aligned by offset. A record shows its epoch, because that is what an election compares.
+//! The voters' logs, aligned by offset. A record shows its epoch, because that is what an election compares, and a
+//! metadata record also says what it decides.
 
 use super::columns::{self, Column, Widths};
 use super::notes::Focus;
-use super::station::Station;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::landmarks::Landmark;
 use crate::parts::voter::{self, Voter};
-use crate::parts::{self, Look, ground, second_hand};
-use crate::picture::layout::{radius, space, stroke};
-use crate::picture::place::Place;
+use crate::parts::{self, Look, second_hand};
+use crate::picture::layout::{line_height, radius, space, stroke};
 use crate::picture::{Hit, Item, Layer, Paint, Shape};
 use crate::state::metadata;
 use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::Health;
 use kraftscope_words::caption::distinct;
 
@@ -22,6 +22,8 @@ const RECORD_WIDTH: f64 = 3.5;
 /// Records get narrower for this many to fit. On a wide stage, they leave room for a range of offsets such as `0–33`.
 const MIN_COLUMNS: f64 = 7.0;
 const RANGE_WIDTH: f64 = 2.55;
+/// The width of a run of no-ops, which leaves room for a range such as `12–21`.
+const FOLD_WIDTH: f64 = 3.4;
 /// Three dots, and their width.
 const DOTS: &str = "M-6-1h2v2h-2zM-1-1h2v2h-2zM4-1h2v2h-2z";
 const DOTS_WIDTH: f64 = 12.0;
@@ -33,9 +35,8 @@ pub(super) struct Logs<'l> {
 }
 
 impl Logs<'_> {
-    /// Draws each voter's log on its shelf. The offsets are below each shelf, or else in a `shared_ruler`.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, stations: &[Station], shared_ruler: Option<Rect>) {
-        let shelves: Vec<Rect> = stations.iter().filter_map(|station| station.shelf(self.scene)).collect();
+    /// Draws each voter's log on its shelf, and their offsets on the `ruler`.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, shelves: &[Rect], ruler: Rect) {
         let Some(first_line) = shelves.first().copied().map(on_shelf) else { return };
         // After a truncation, the framing still has the records that it removed.
         let framing = if self.scene.is_after { self.scene.framing } else { self.scene.view };
@@ -51,27 +52,16 @@ impl Logs<'_> {
             record: (first_line.w / MIN_COLUMNS).clamp(range_width, RECORD_WIDTH * size).max(min_record),
             min_record,
         };
-        let columns = columns::choose(&self.required_offsets(&earlier), widths);
-        if let Some(ruler) = shared_ruler {
-            draw_ruler(canvas, &columns, None, Rect { x: first_line.x, ..ruler });
-        }
-        for ((voter, station), shelf) in self.voters.iter().zip(stations).zip(shelves) {
-            canvas.add(
-                format!("shelf {}", voter.id),
-                Layer::Body,
-                Some(voter.id),
-                vec![ground::shelf(shelf, voter.health)],
-            );
-            ground::band(canvas, voter.id, station.band(), false);
-            let line = on_shelf(shelf);
+        let required = self.required_offsets(&earlier);
+        let columns = match self.scene.partition {
+            Some(_) => columns::choose(&required, widths),
+            None => self.named_columns(canvas, required, widths, first_line.h),
+        };
+        draw_ruler(canvas, &columns, Rect { x: first_line.x, ..ruler });
+        for (voter, shelf) in self.voters.iter().zip(shelves) {
+            let line = on_shelf(*shelf);
             self.draw_watermark(canvas, voter, &columns, line);
             let former = earlier.iter().find(|former| former.id == voter.id).unwrap_or(voter);
-            if let Some(ruler) = station.ruler {
-                // A shelf numbers only the records that it has, or has just lost.
-                let end = voter.log.end.max(former.log.end).0;
-                let count = columns.partition_point(|column| column.offsets.start < end);
-                draw_ruler(canvas, &columns[..count], Some(voter.id), Rect { x: line.x, ..ruler });
-            }
             for column in &columns {
                 self.draw_column(canvas, voter, former, column, column.within(line));
             }
@@ -85,6 +75,51 @@ impl Logs<'_> {
                 canvas.add(format!("empty {}", voter.id), Layer::Note, Some(voter.id), vec![text]);
             }
         }
+    }
+
+    /// What a controller's record at this offset decides, unless it is a no-op.
+    fn decision(&self, id: NodeId, offset: u64) -> Option<String> {
+        let offsets = Offset(offset)..Offset(offset + 1);
+        Some(metadata::changes(self.scene.stage, self.scene.machines, id, offsets).next()?.text)
+    }
+
+    /// The columns of the metadata log: the required records, and then the latest decisions. No-ops are folded.
+    fn named_columns(
+        &self,
+        canvas: &Canvas<'_>,
+        mut offsets: Vec<u64>,
+        widths: Widths,
+        height: f64,
+    ) -> Vec<Column> {
+        let size = canvas.fonts.small;
+        let all = Offset(0)..Offset(u64::MAX);
+        let of_voter =
+            |voter: &Voter<'_>| metadata::changes(canvas.stage, self.scene.machines, voter.id, all.clone());
+        let decisions: Vec<_> = self.voters.iter().flat_map(of_voter).collect();
+        let mut latest = distinct(decisions.iter().map(|record| record.offset.0));
+        latest.order();
+        let required = offsets.len();
+        offsets.extend(latest.into_iter().rev());
+        let width = |offset: u64| {
+            let texts =
+                distinct(decisions.iter().filter(|it| it.offset.0 == offset).map(|it| it.text.as_str()));
+            let lines = texts.into_iter().flat_map(|text| decision_lines(text, size, height));
+            lines.map(|line| bold_width_of(&line, size).ceil() + space::NORMAL).fold(0.0, f64::max)
+                + widths.min_record
+        };
+        let fold = if canvas.narrow { space::WIDE } else { FOLD_WIDTH * size };
+        let mut wanted: Vec<(u64, f64)> = offsets.into_iter().map(|offset| (offset, width(offset))).collect();
+        let columns = columns::named(&wanted, widths.total, fold);
+        let is_shown =
+            |offset: u64| columns.iter().any(|column| !column.is_fold && column.offsets.start == offset);
+        if wanted[..required].iter().all(|(offset, _)| is_shown(*offset)) {
+            return columns;
+        }
+        // The ends of the logs matter more than their words, except for the first record.
+        wanted.truncate(required);
+        wanted.iter_mut().skip(1).for_each(|record| record.1 = widths.min_record);
+        wanted[0].1 = wanted[0].1.min(widths.total / 2.0);
+        columns::named(&wanted, widths.total, space::LOOSE)
     }
 
     /// The high watermark that a voter knows, unless it is among folded records.
@@ -137,8 +172,19 @@ impl Logs<'_> {
         let Some(epoch) = epoch else {
             let paint = if is_removed { Paint::Bad } else { Paint::Quiet };
             let dots = Shape::icon(DOTS, area.middle(), (area.w / DOTS_WIDTH).min(1.0), paint);
-            canvas.add(format!("record {id} fold {offset}"), Layer::Record, Some(id), vec![dots]);
             let last = column.offsets.end.min(holder.log.end.0) - 1;
+            // A run within one epoch has its colour.
+            let epoch = holder.epoch_at(offset).filter(|epoch| holder.epoch_at(last) == Some(*epoch));
+            let is_coloured = !is_removed && voter.health != Health::Down && area.w >= space::WIDE;
+            let fill = if is_coloured {
+                epoch.map(|epoch| Paint::Record(canvas.palette.colour(epoch)))
+            } else {
+                None
+            };
+            let ground =
+                Shape::rect(area.inset(space::HAIR, 0.0), radius::RECORD, fill.unwrap_or(Paint::None));
+            let shapes = vec![ground.faded(0.55), dots];
+            canvas.add(format!("record {id} fold {offset}"), Layer::Record, Some(id), shapes);
             let key = if is_removed { "removed" } else { "say.folded" };
             return canvas.explain_at(id, Offset(offset), |canvas| {
                 canvas.stage.at_offsets(offset, last, canvas.stage.text(key))
@@ -159,16 +205,8 @@ impl Logs<'_> {
         }
         let ink = if is_removed { Paint::Bad } else { Paint::Ink };
         let cell = voter.cell(offset);
-        let name = Shape::text(area.middle(), format!("e{epoch}"), canvas.fonts.small, ink).centred();
-        let is_metadata = self.scene.stage.subject.partition().is_none();
-        let mut changes =
-            metadata::changes(self.scene.stage, self.scene.machines, id, Offset(offset)..Offset(offset + 1));
-        let is_decision = is_metadata && !is_removed && changes.next().is_some();
-        shapes.push(if is_metadata && !is_decision { name } else { name.bold() });
-        shapes.push(
-            decision_mark(area.at(1.0, 0.0).by(-space::TIGHT, space::HAIR))
-                .faded(f64::from(u8::from(is_decision))),
-        );
+        let decision = if is_removed { None } else { self.decision(id, offset) };
+        shapes.extend(record_texts(canvas, area, epoch, decision.as_deref(), ink));
         canvas.landmark(Landmark::Record(self.scene.stage.subject.partition(), id, Offset(offset)), area);
         canvas.picture.items.push(Item {
             title: cell.and_then(|cell| cell.metadata).unwrap_or_default(),
@@ -177,8 +215,8 @@ impl Logs<'_> {
         canvas.explain_at(id, Offset(offset), |canvas| {
             let stage = canvas.stage;
             let state = if is_removed { stage.text("removed") } else { stage.commit_state(is_committed) };
-            let decision = if is_decision { stage.text("say.decision") } else { String::new() };
-            stage.at_offset(Offset(offset), [stage.count("epoch", epoch), state, decision])
+            stage
+                .at_offset(Offset(offset), [decision.unwrap_or_default(), stage.count("epoch", epoch), state])
         });
         if let Some((partition, cell)) = self.scene.stage.subject.partition().zip(cell) {
             let label =
@@ -211,9 +249,43 @@ pub(super) fn is_drawn(scene: &Scene<'_, '_>) -> bool {
     scene.is_drawn && scene.stage.subject.partition().is_some()
 }
 
-/// The diamond that sets a metadata record with a decision apart from the empty ones.
-pub(super) fn decision_mark(at: Point) -> Shape {
-    Shape::icon("M0-10 10 0 0 10-10 0Z", at, 0.65, Paint::Heart).edged(Paint::Panel, stroke::THIN)
+/// A decision on one line, or on two of similar length in a record of this height.
+fn decision_lines(text: &str, size: f64, height: f64) -> Vec<String> {
+    let has_two_lines = height >= 2.0 * line_height(size) - space::HAIR;
+    // A number stays with its name.
+    let is_break =
+        |index: &usize| has_two_lines && !text[index + 1..].starts_with(|it: char| it.is_ascii_digit());
+    let breaks = text.match_indices(' ').map(|(index, _)| index).filter(is_break);
+    let halves = breaks.map(|index| vec![text[..index].to_owned(), text[index + 1..].to_owned()]);
+    let width = |lines: &Vec<String>| lines.iter().map(|line| bold_width_of(line, size) as u32).max();
+    halves.min_by_key(width).unwrap_or_else(|| vec![text.to_owned()])
+}
+
+/// The epoch of a record, followed by its decision if that fits.
+fn record_texts(
+    canvas: &Canvas<'_>,
+    area: Rect,
+    epoch: u32,
+    decision: Option<&str>,
+    ink: Paint,
+) -> Vec<Shape> {
+    let size = canvas.fonts.small;
+    let epoch = format!("e{epoch}");
+    let mut rest = area;
+    let start = rest.cut_left(width_of(&epoch, size) + space::NORMAL);
+    let lines = decision.map(|text| decision_lines(text, size, area.h));
+    let Some(lines) = lines.filter(|lines| lines.iter().all(|line| bold_width_of(line, size) <= rest.w))
+    else {
+        let text = Shape::text(area.middle(), epoch, size, ink).centred();
+        return vec![if canvas.partition.is_some() || decision.is_some() { text.bold() } else { text }];
+    };
+    let pitch = line_height(size).min(area.h / lines.len() as f64);
+    let rows = rest.rows(lines.len(), pitch, 0.0);
+    let texts = lines
+        .into_iter()
+        .zip(rows)
+        .map(|(text, row)| Shape::text(row.middle(), text, size, ink).bold().centred());
+    [Shape::text(start.at(1.0, 0.5), epoch, size, ink).aligned(1.0)].into_iter().chain(texts).collect()
 }
 
 /// A record's ground and its hatching, which fades when the record is committed.
@@ -225,8 +297,7 @@ pub(super) fn record_box(area: Rect, colour: u8, is_committed: bool) -> Vec<Shap
     ]
 }
 
-fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], owner: Option<NodeId>, line: Rect) {
-    let place = owner.map_or(Place::Scene, Place::Node);
+fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], line: Rect) {
     let size = canvas.fonts.small;
     for column in columns {
         let area = column.within(line).inset(1.0, 0.0);
@@ -244,7 +315,7 @@ fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], owner: Option<NodeId>
         if excess <= allowed {
             let number =
                 Shape::text(area.middle().by(-excess / 2.0, 0.0), text, size, Paint::Quiet).centred();
-            canvas.add(format!("ruler {place} {first} {last}"), Layer::Note, owner, vec![number]);
+            canvas.add(format!("ruler {first} {last}"), Layer::Note, None, vec![number]);
             canvas.omit();
         }
     }

@@ -104,7 +104,7 @@ fn remark(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Vec<String>> {
         ("unanswered", vec![follower])
     } else if let Some(former) = resigned_leader(scene, voters) {
         ("resigned", vec![former])
-    } else if scene.belief.is_some() || super::sides::of(scene, voters).is_some() {
+    } else if scene.belief.is_some() || super::sides::among(scene).is_some() {
         // A log on the other side of a split takes no part in the election.
         return None;
     } else {

@@ -3,21 +3,20 @@
 //!
 //! Source: the Raft paper, section 5.4.1.
 
-use super::station::Station;
-use crate::geometry::{Curve, Rect};
+use super::sides::{self, TINT};
+use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::ring::Seating;
 use crate::parts::voter::Voter;
 use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
-use crate::picture::{Item, Layer, Paint, Shape};
+use crate::picture::{Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::sort::Order;
 
 const HOLDERS: Paint = Paint::Ok;
 const ELECTORS: Paint = Paint::Blue;
-/// The opacity of a majority's area. Where both lie, it is darker.
-const TINT: f64 = 0.16;
 /// The height from which the diagram has a title, in small font sizes, and the title's part of the height.
 const MIN_TITLED_HEIGHT: f64 = 3.0;
 const TITLE_SHARE: f64 = 0.4;
@@ -86,22 +85,12 @@ impl Overlap {
     }
 
     /// Tints the ground around the rings of each majority, and between them.
-    pub(super) fn surround(&self, canvas: &mut Canvas<'_>, voters: &[Voter<'_>], stations: &[Station]) {
+    pub(super) fn surround(&self, canvas: &mut Canvas<'_>, voters: &[Voter<'_>], seating: &Seating) {
         for (key, members, paint, margin) in [
             ("overlap holders", &self.holders, HOLDERS, space::NORMAL),
             ("overlap electors", &self.electors, ELECTORS, space::SNUG),
         ] {
-            let seated = voters.iter().zip(stations).filter(|(voter, _)| members.contains(&voter.id));
-            let rings: Vec<Rect> = seated.map(|(_, station)| station.ring.grow(margin)).collect();
-            let mut shapes = Vec::new();
-            for (index, ring) in rings.iter().enumerate() {
-                shapes.push(Shape::rect(*ring, ring.w / 2.0, paint));
-                let band = |other: &Rect| {
-                    Shape::curve(Curve::bends(&[ring.middle(), other.middle()]), paint, ring.w)
-                };
-                shapes.extend(rings[..index].iter().map(band));
-            }
-            canvas.picture.items.push(Item::new(key, Layer::Ground, None, shapes).faded(TINT));
+            canvas.picture.items.push(sides::ground(key.to_owned(), voters, seating, members, paint, margin));
         }
     }
 

@@ -1,73 +1,160 @@
-//! Divides the stage among the rows of voters, their gutter, the tallies and the phase strip.
-//!
-//! The result depends on the stage, the number of voters and their sides, so it holds still through an election.
+//! Divides the stage between the ring and the rows of logs.
 
+use super::{logs, rows, sides};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::ring::{Seating, Wish, Words};
 use crate::parts::tally;
-use crate::parts::tracks::Gutter;
 use crate::picture::layout::{Viewport, extent, line_height, space};
 use kraftscope_words::Sign;
-use std::ops::Range;
 
-/// The heights of a row. On a narrow stage, its log has a line of its own.
-const WIDE_ROW: Range<f64> = 42.0..78.0;
-const NARROW_ROW: Range<f64> = 57.0..80.0;
-const WIDE_GUTTER: f64 = 48.0;
-/// The greatest width of rows without logs.
-const BARE_WIDTH: f64 = 760.0;
+/// The greatest height of the scene, and the greatest width of a ring that has it to itself.
+const MAX_HEIGHT: f64 = 560.0;
+const MAX_LONE_WIDTH: f64 = 900.0;
+/// The ring's part of a wide stage: usually, and beside the whole logs of a drawing.
+const RING_SHARE: f64 = 0.48;
+const DRAWN_RING_SHARE: f64 = 0.36;
+/// The heights of a ring on a wide stage and in a single column.
+const MIN_WIDE_RING: f64 = 200.0;
+const MIN_RING: f64 = 60.0;
+/// More voters than this need this much height for each, or a token would cover their figures.
+const FEW_VOTERS: usize = 5;
+const HEIGHT_PER_VOTER: f64 = 18.0;
+const MAX_RING: f64 = 230.0;
+const MAX_DIAL: f64 = 104.0;
+const MAX_NARROW_DIAL: f64 = 58.0;
 
 pub(super) struct Plan {
     pub(super) phases: Option<Rect>,
-    pub(super) gutter: Rect,
+    pub(super) seating: Seating,
+    /// The line for the tallies, unless each is at its voter.
+    pub(super) tallies: Option<Rect>,
+    /// The line for the sides of a split network, or else for the size of a majority.
+    pub(super) sides: Rect,
+    pub(super) legend: Rect,
     pub(super) ruler: Rect,
     pub(super) rows: Vec<Rect>,
-    /// The line of text below the rows.
+    /// Without an area of its own, a note takes the place of the legend.
     pub(super) note: Option<Rect>,
-    pub(super) tally: Rect,
 }
 
-/// `split` is the number of rows above the tear of a split network, which takes a line.
-///
-/// A stage that is too low does without the phase strip, and then without the note if that avoids scrolling.
-pub(super) fn arrange<'a>(scene: &Scene<'a, '_>, count: usize, split: Option<usize>) -> (Canvas<'a>, Plan) {
+/// What both columns are measured for.
+struct Measure<'s> {
+    scene: &'s Scene<'s, 's>,
+    viewport: Viewport,
+    count: usize,
+    has_log: bool,
+}
+
+pub(super) fn arrange<'a>(scene: &Scene<'a, '_>, count: usize) -> (Canvas<'a>, Plan) {
     let viewport = Viewport::of(scene.stage);
-    let heights = if viewport.is_narrow { NARROW_ROW } else { WIDE_ROW };
-    let gap = space::HAIR;
-    let line = line_height(viewport.fonts.small) + space::HAIR;
-    let log_line = if scene.shows(Sign::MetadataLog) { line } else { 0.0 };
-    let tally_height = tally::height(viewport, count);
-    let tear = if split.is_some() { line } else { 0.0 };
-    let mut height = 2.0 * log_line + extent(count, heights.start, gap) + tear + gap + tally_height;
-    let spare = viewport.content_height() - height;
-    let strip = viewport.fonts.label_height(1);
-    let has_phases = spare >= strip + gap;
-    let has_note = !(-log_line..0.0).contains(&spare);
-    if has_phases {
-        height += strip + gap;
-    } else if !has_note {
-        height -= log_line;
-    }
-    let growth = ((viewport.content_height() - height) / count.max(1) as f64)
-        .floor()
-        .clamp(0.0, heights.end - heights.start);
-    let canvas = Canvas::new(scene, height + count as f64 * growth);
-    let mut area = canvas.area;
-    let phases = has_phases.then(|| area.cut_top(strip + gap).cut_top(strip));
-    let tally = area.cut_bottom(tally_height);
-    let note = has_note.then(|| area.cut_bottom(log_line).inset(space::TIGHT, 0.0));
-    if !scene.shows(Sign::MetadataLog) {
-        area = Rect::around(area.middle(), area.w.min(BARE_WIDTH), area.h);
-    }
-    let gutter = area.cut_left(if viewport.is_narrow { Gutter::MIN_WIDTH } else { WIDE_GUTTER });
-    let ruler = area.cut_top(log_line);
-    let mut rows = Vec::new();
-    for index in 0..count {
-        if split == Some(index) {
-            area.cut_top(tear);
+    let measure = Measure { scene, viewport, count, has_log: scene.shows(Sign::MetadataLog) };
+    let room = viewport.content_height().min(MAX_HEIGHT);
+    if !measure.has_log {
+        let canvas = Canvas::new(scene, room);
+        let area = Rect::around(canvas.area.middle(), canvas.area.w.min(MAX_LONE_WIDTH), room);
+        let plan = measure.ring(area, true);
+        if plan.seating.words >= Words::Slot {
+            return (canvas, plan);
         }
-        rows.push(area.cut_top(heights.start + growth));
-        area.cut_top(gap);
     }
-    (canvas, Plan { phases, gutter, ruler, rows, note, tally })
+    let canvas = Canvas::new(scene, room.max(measure.min_height()));
+    let plan =
+        if viewport.is_narrow { measure.column(canvas.area) } else { measure.side_by_side(canvas.area) };
+    (canvas, plan)
+}
+
+impl Measure<'_> {
+    fn line(&self) -> f64 {
+        line_height(self.viewport.fonts.small) + space::HAIR
+    }
+
+    /// The height of the legend and the ruler.
+    fn log_lines(&self) -> f64 {
+        if self.has_log { 2.0 * self.line() } else { 0.0 }
+    }
+
+    fn rows_height(&self, has_slots: bool) -> f64 {
+        let row = rows::heights(self.viewport.fonts, has_slots, self.has_log).start;
+        extent(self.count, row, space::HAIR) + self.log_lines()
+    }
+
+    /// The height below a ring that has no room for tallies.
+    fn tallies_height(&self, width: f64) -> f64 {
+        tally::height(self.viewport.fonts, width, self.count)
+    }
+
+    fn min_ring(&self) -> f64 {
+        if self.count > FEW_VOTERS { self.count as f64 * HEIGHT_PER_VOTER } else { MIN_RING }
+    }
+
+    fn min_height(&self) -> f64 {
+        let rows = self.rows_height(false);
+        if self.viewport.is_narrow {
+            rows + self.min_ring() + self.tallies_height(self.viewport.content_width())
+        } else {
+            rows.max(MIN_WIDE_RING)
+        }
+    }
+
+    fn column(&self, mut area: Rect) -> Plan {
+        let rows = self.rows_height(false);
+        let chrome = self.tallies_height(area.w) + self.viewport.fonts.label_height(1);
+        // The rows get a third of what is left over.
+        let spare = (area.h - rows - self.min_ring() - chrome).max(0.0);
+        let ring = area.cut_top((area.h - rows - spare / 3.0).min(MAX_RING + chrome).floor());
+        self.with_rows(self.ring(ring, false), area)
+    }
+
+    fn side_by_side(&self, mut area: Rect) -> Plan {
+        let share = if logs::is_drawn(self.scene) { DRAWN_RING_SHARE } else { RING_SHARE };
+        let ring = area.cut_left((area.w * share).floor());
+        area.cut_left(space::WIDE);
+        self.with_rows(self.ring(ring, false), area)
+    }
+
+    /// The plan for the ring with the steps above it. A low area does without the steps.
+    fn ring(&self, mut area: Rect, has_names: bool) -> Plan {
+        let fonts = self.viewport.fonts;
+        let is_narrow = self.viewport.is_narrow;
+        let tallies_height = self.tallies_height(area.w);
+        let strip = fonts.label_height(1);
+        let has_phases = area.h >= self.min_ring() + tallies_height + strip;
+        let phases = has_phases.then(|| area.cut_top(strip + space::HAIR).cut_top(strip));
+        // In a single column the rows have the slots, because a ring with slots would leave no room for logs.
+        let words = if is_narrow && !has_names { Words::Status } else { Words::Vote };
+        let max_dial = if is_narrow { MAX_NARROW_DIAL } else { MAX_DIAL };
+        let wish = Wish { count: self.count, fonts, words, max_dial, has_names };
+        let is_split = sides::among(self.scene).is_some();
+        let has_line = has_names || !is_narrow || is_split;
+        let sides = area.cut_bottom(if has_line { self.line() } else { 0.0 });
+        let mut seating = Seating::fit(area, wish);
+        let mut tallies = None;
+        if seating.words < Words::Vote {
+            tallies = Some(area.cut_bottom(tallies_height));
+            seating = Seating::fit(area, Wish { words: words.min(Words::Slot), ..wish });
+        }
+        let none = Rect::default();
+        Plan { phases, seating, tallies, sides, legend: none, ruler: none, rows: Vec::new(), note: None }
+    }
+
+    fn with_rows(&self, plan: Plan, mut area: Rect) -> Plan {
+        let has_slots = plan.seating.words >= Words::Slot;
+        let heights = rows::heights(self.viewport.fonts, has_slots, self.has_log);
+        let mut spare = area.h - self.rows_height(has_slots);
+        let note_lines = if self.viewport.is_narrow { 1.0 } else { 2.0 };
+        let has_note = self.has_log && spare >= note_lines * self.line();
+        let note_height = if has_note { note_lines * self.line() } else { 0.0 };
+        spare -= note_height;
+        let count = self.count.max(1) as f64;
+        let pitch = (heights.start + space::HAIR + spare / count).min(heights.end + space::LOOSE).floor();
+        let height = pitch.min(heights.end + space::HAIR) - space::HAIR;
+        area =
+            Rect::around(area.middle(), area.w, self.log_lines() + count * pitch - space::HAIR + note_height);
+        let legend = area.cut_top(self.log_lines() / 2.0);
+        let ruler = area.cut_top(self.log_lines() / 2.0);
+        let note = has_note.then(|| area.cut_bottom(note_height));
+        let rows = (0..self.count).map(|_| area.cut_top(pitch).cut_top(height)).collect();
+        Plan { legend, ruler, rows, note, ..plan }
+    }
 }

@@ -1,106 +1,78 @@
 //! The two sides of a split quorum, each on its own ground and with its share of the votes.
 
-use crate::geometry::Rect;
+use crate::geometry::{Curve, Rect};
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::ground::{self, Membership};
+use crate::parts::facts::{self, Fact};
+use crate::parts::ring::Seating;
 use crate::parts::split;
-use crate::parts::voter::Voter;
+use crate::parts::voter::{self, Voter};
 use crate::picture::layout::space;
-use crate::picture::{Layer, Paint, Shape};
-use crate::text::bold_width_of;
+use crate::picture::{Item, Layer, Paint, Shape};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::sort::Order;
 use kraftscope_core::view::Health;
 use kraftscope_words::caption::Sides;
 
-/// The running voters on one side, and all voters.
-#[derive(Clone, Copy)]
-struct Share {
-    running: usize,
-    voters: usize,
+/// The opacity of a group's ground. Where two lie, it is darker.
+pub(super) const TINT: f64 = 0.16;
+
+pub(super) fn among(scene: &Scene<'_, '_>) -> Option<Sides> {
+    let voters = voter::all(scene.view, scene.partition);
+    split::among(scene.view, &voters.iter().map(|voter| voter.id).collect::<Vec<_>>())
 }
 
-pub(super) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Sides> {
-    let ids: Vec<NodeId> = voters.iter().map(|voter| voter.id).collect();
-    split::among(scene.view, &ids)
-}
-
-/// Finds the sides, and puts the voters of the smaller one first.
-pub(super) fn sort(scene: &Scene<'_, '_>, voters: &mut [Voter<'_>]) -> Option<Sides> {
-    let sides = of(scene, voters)?;
-    voters.order_by(|voter| (sides.larger.contains(&voter.id), voter.id));
-    Some(sides)
-}
-
-/// Seats a side of two lowest, and returns the line of the tear, which is level with `divide`. One voter against
-/// three or four keeps its seat, and has a gap in each wire.
-pub(super) fn divide_circle(
+/// Tints the ground of each side, and names their shares on `line`. Returns whether the quorum is split.
+pub(super) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
-    voters: &mut [Voter<'_>],
-    divide: Rect,
-) -> Option<Rect> {
-    let sides = of(scene, voters)?;
-    let pair = [&sides.larger, &sides.smaller].into_iter().find(|side| side.len() == 2)?;
-    let count = voters.len() - 2;
-    let (upper, lower) = voters.split_at_mut(count);
-    let rising = lower.iter_mut().filter(|voter| !pair.contains(&voter.id));
-    for (up, down) in rising.zip(upper.iter_mut().filter(|voter| pair.contains(&voter.id))) {
-        std::mem::swap(up, down);
+    voters: &[Voter<'_>],
+    seating: &Seating,
+    line: Rect,
+) -> bool {
+    let Some(sides) = among(scene) else { return false };
+    let electorate = || voters.iter().filter(|voter| !voter.is_observer);
+    let total = electorate().count();
+    let mut titles = Vec::new();
+    for (index, side) in [&sides.smaller, &sides.larger].into_iter().enumerate() {
+        let running =
+            electorate().filter(|voter| side.contains(&voter.id) && voter.health == Health::Up).count();
+        let (key, paint) =
+            if 2 * running > total { ("sides.majority", Paint::Ok) } else { ("no-majority", Paint::Bad) };
+        let stage = canvas.stage;
+        let count = stage.fill("sides.count", &[("n", running.to_string()), ("of", total.to_string())]);
+        let brief = stage.fill("named", &[("node", count), ("label", stage.text(key))]);
+        let numbers: Vec<String> = side.iter().map(|node| format!("#{}", node.number())).collect();
+        titles.push(Fact::new(format!("{} · {brief}", numbers.join(" ")), paint).or_brief(brief));
+        canvas.picture.items.push(ground(
+            format!("side ground {index}"),
+            voters,
+            seating,
+            side,
+            paint,
+            space::SNUG,
+        ));
     }
+    let texts = facts::in_line(&titles, line, canvas.fonts.small);
+    canvas.add("sides", Layer::Note, None, texts);
     canvas.sides = Some(sides);
-    let mut below = canvas.area.grow(space::TIGHT);
-    let above = below.cut_top(divide.y + space::HAIR - below.y);
-    let line = below.cut_top(divide.h - space::TIGHT).inset(space::TIGHT, 0.0);
-    let [first, second] = Share::both(voters, count);
-    canvas.add("side grounds", Layer::Ground, None, vec![first.ground(above), second.ground(below)]);
-    draw_tear(canvas, voters, count, line);
-    Some(line)
+    true
 }
 
-/// Draws the tear below the first `count` voters, between the titles of both sides.
-pub(super) fn draw_tear(canvas: &mut Canvas<'_>, voters: &[Voter<'_>], count: usize, mut line: Rect) {
-    let size = canvas.fonts.small;
-    for (index, (share, arrow)) in Share::both(voters, count).into_iter().zip(['↑', '↓']).enumerate() {
-        let text = format!("{arrow} {}", share.title(canvas));
-        let width = bold_width_of(&text, size) + space::SNUG;
-        let area = if index == 0 { line.cut_left(width) } else { line.cut_right(width) };
-        let title = Shape::text(area.middle(), text, size, share.ink()).bold().centred();
-        // On a phone, a long title reaches a wire.
-        let ground = Shape::rect(title.text_area().unwrap_or_default(), 0.0, Paint::Paper);
-        canvas.add(format!("side {index}"), Layer::Note, None, vec![ground, title]);
+/// A tint around the dials of some voters, and between them.
+pub(super) fn ground(
+    key: String,
+    voters: &[Voter<'_>],
+    seating: &Seating,
+    members: &[NodeId],
+    paint: Paint,
+    margin: f64,
+) -> Item {
+    let seated = voters.iter().zip(&seating.seats).filter(|(voter, _)| members.contains(&voter.id));
+    let dials: Vec<Rect> = seated.map(|(_, seat)| seat.dial.grow(margin)).collect();
+    let mut shapes = Vec::new();
+    for (index, dial) in dials.iter().enumerate() {
+        shapes.push(Shape::rect(*dial, dial.w / 2.0, paint));
+        let band = |other: &Rect| Shape::curve(Curve::bends(&[dial.middle(), other.middle()]), paint, dial.w);
+        shapes.extend(dials[..index].iter().map(band));
     }
-    if line.w > 0.0 {
-        split::tear(canvas, line.at(0.0, 0.5), line.at(1.0, 0.5), space::TIGHT);
-    }
-}
-
-impl Share {
-    fn both(voters: &[Voter<'_>], count: usize) -> [Share; 2] {
-        [&voters[..count], &voters[count..]].map(|side| Share {
-            running: side.iter().filter(|voter| !voter.is_observer && voter.health == Health::Up).count(),
-            voters: voters.iter().filter(|voter| !voter.is_observer).count(),
-        })
-    }
-
-    const fn is_majority(self) -> bool {
-        2 * self.running > self.voters
-    }
-
-    const fn ink(self) -> Paint {
-        if self.is_majority() { Paint::Ok } else { Paint::Bad }
-    }
-
-    fn ground(self, area: Rect) -> Shape {
-        ground::area(area, if self.is_majority() { Membership::InSync } else { Membership::Location })
-    }
-
-    /// `2 of 5: no majority`.
-    fn title(self, canvas: &Canvas<'_>) -> String {
-        let count = canvas
-            .stage
-            .fill("sides.count", &[("n", self.running.to_string()), ("of", self.voters.to_string())]);
-        let verdict = canvas.stage.text(if self.is_majority() { "sides.majority" } else { "no-majority" });
-        canvas.stage.fill("named", &[("node", count), ("label", verdict)])
-    }
+    Item::new(key, Layer::Ground, None, shapes).faded(TINT)
 }

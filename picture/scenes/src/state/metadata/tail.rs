@@ -79,7 +79,10 @@ pub(crate) fn describe(stage: &Stage<'_>, record: &MetadataRecord) -> Option<Str
         }
         MetadataRecord::PartitionChange { partition, change } => {
             let key = match change.leader {
-                Some(Some(_)) => "metadata.partition-leader",
+                Some(Some(leader)) => {
+                    let args = [("node", words.node(leader)), ("n", words.partition(partition))];
+                    return Some(stage.fill("metadata.partition-leader", &args));
+                }
                 Some(None) => "metadata.leaderless",
                 None if change.isr.is_some() => "metadata.isr",
                 None => "metadata.changed",

@@ -23,7 +23,7 @@ use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::note::{Note, VoteRefusal};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
-use kraftscope_scenes::{Picture, Snapshot, Stage};
+use kraftscope_scenes::{Picture, Snapshot, Stage, Viewer};
 use kraftscope_words::Lang;
 use kraftscope_words::story::loss_after;
 use kraftscope_words::transcript::{self, Entry};
@@ -117,6 +117,10 @@ fn shown(draw: impl FnOnce() -> Picture) -> Vec<Entry> {
         if item.key == "note" {
             texts.push(texts.join(" "));
         }
+        // The status of a voter may be followed by its epoch.
+        if item.key.ends_with(" status") {
+            texts.extend(texts.first().and_then(|text| Some(text.split_once(", ")?.0.to_owned())));
+        }
         for entry in
             entries.iter().filter(|entry| texts.iter().any(|text| text.eq_ignore_ascii_case(&entry.2)))
         {
@@ -157,6 +161,12 @@ fn moment(history: &mut History, stage: &Stage<'_>, beat: Beat) -> (Moment, Vec<
         let phone = Stage { room: (390.0, 456.0), ..*stage };
         let texts = shown(|| phone.animate(&beat, &first, &last).frame(1.0));
         remarks.extend(texts.into_iter().filter(|entry| entry.0 == "scene.tally.entry"));
+    }
+    // A small pane has a column with a status even for a single partition.
+    if stage.subject == Subject::Cluster {
+        let pane = Stage { room: (390.0, 400.0), viewer: Viewer { is_pane: true, ..stage.viewer }, ..*stage };
+        let texts = shown(|| pane.still(&last, beat.to.time));
+        remarks.extend(texts.into_iter().filter(|entry| entry.0.starts_with("scene.row.")));
     }
     let mut past = history.steps(StepId(1)..beat.to.event).rev();
     let earlier = match past.find(|(_, step)| step.time + Span::secs(1) < beat.to.time) {

@@ -1,7 +1,7 @@
 //! The conditions of the texts about a partition's Raft group.
 
 use super::{Moment, everyone};
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 use test_support::sentences::Sentence;
 
 pub(super) fn captions(
@@ -70,6 +70,12 @@ pub(super) fn remarks(
             after.epoch(owner()) == after.epoch(beat.main().next()?.node?) || !after.is_up(owner())
         }
         "vote.earlier" => !after.is_up(owner()) && before.view.flights.iter().any(|it| it.from == owner()),
+        "tally.entry" if owner().kind() == NodeKind::Controller => {
+            let voters = after.view.controllers.iter().filter(|it| it.voter).count() as u64;
+            let leader = after.view.controllers.iter().find(|it| it.id == owner())?;
+            let is_first = leader.epoch_start?.0 == sentence.number("offset");
+            after.is(owner(), "Leader") && sentence.number("n") == voters / 2 + 1 && is_first
+        }
         "tally.entry" => {
             let last = after.log(owner()).epochs.last()?;
             // Only an entry of the leader's own epoch is committed by a count.

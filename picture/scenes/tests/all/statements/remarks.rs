@@ -160,6 +160,18 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
     (&["site.no-power"], |truth, _| {
         truth.view.sites.iter().any(|site| site.nodes.iter().all(|it| it.is_client() || !truth.is_up(*it)))
     }),
+    (&["ring.active"], |truth, said| {
+        truth.is_up(said.node("n"))
+            && truth.view.controllers.iter().any(|it| it.id == said.node("n") && it.active)
+    }),
+    (&["ring.apart"], |truth, said| {
+        let side = said.nodes("n");
+        let others = || truth.servers().filter(|it| !side.contains(it));
+        side.iter().all(|own| others().all(|other| !truth.talks(*own, other)))
+    }),
+    (&["site.cut-off"], |truth, _| {
+        truth.view.sites.iter().any(|site| site.cut_from.len() + 1 == truth.view.sites.len())
+    }),
     (&["site.only", "site.only.brief"], has_records_in_one_site),
 ];
 

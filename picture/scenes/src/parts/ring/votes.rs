@@ -1,36 +1,38 @@
 //! Each voter's part in the election: a tally if it asks for votes, or else its own vote.
 
-use super::station;
+use super::seating::alignment;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::facts::Fact;
 use crate::parts::tally::{self, Question, Tally};
 use crate::parts::voter::Voter;
 use crate::picture::{Layer, Paint, Shape};
 use kraftscope_core::beats::Kind;
+use kraftscope_core::id::NodeId;
 use kraftscope_core::view::Health;
 use kraftscope_words::Sign;
 
 /// The tallies of one moment.
-pub(super) struct Votes(Vec<Tally>);
+pub(crate) struct Votes(Vec<Tally>);
 
 impl Votes {
-    pub(super) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Votes {
+    pub(crate) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Votes {
         let tally =
             |voter| first_commit(scene, voters, voter).or_else(|| Tally::of_candidate(scene, voters, voter));
         Votes(voters.iter().filter_map(tally).collect())
     }
 
-    /// Draws a voter's tally in its `line`, or else its vote in `words`.
+    /// Draws a voter's tally, or else its vote.
     pub(super) fn draw_own(
         &self,
         scene: &Scene<'_, '_>,
         canvas: &mut Canvas<'_>,
         voter: &Voter<'_>,
         ring: Rect,
-        [line, words]: [Rect; 2],
+        line: Rect,
     ) {
         if let Some(tally) = self.0.iter().find(|tally| tally.candidate == voter.id) {
-            return tally.draw_on_voter(scene, canvas, line, ring, station::alignment(ring, line));
+            return tally.draw_on_voter(scene, canvas, line, ring, alignment(ring, line));
         }
         let is_electing = voter.leader.is_none() && voter.health == Health::Up && !voter.is_observer;
         let text = match voter.voted {
@@ -43,12 +45,20 @@ impl Votes {
             None => return,
         };
         let paint = if is_electing && voter.voted.is_some() { Paint::Ok } else { Paint::Quiet };
-        let text = station::towards(ring, words, text, canvas.fonts.small, paint);
-        canvas.add(format!("vote {}", voter.id), Layer::Front, Some(voter.id), vec![text]);
+        let align = alignment(ring, line);
+        let words = Rect { h: line.h.min(canvas.fonts.label_height(1)), ..line };
+        let text = Shape::text(words.at(align, 0.5), text, canvas.fonts.small, paint).aligned(align);
+        canvas.add(format!("vote {} {:.0}", voter.id, line.x), Layer::Front, Some(voter.id), vec![text]);
+    }
+
+    /// What a voter's tally counts, if its `line` has no room to say so.
+    pub(super) fn missing_word(&self, canvas: &Canvas<'_>, voter: NodeId, line: Rect) -> Option<Fact> {
+        let tally = self.0.iter().find(|tally| tally.candidate == voter)?;
+        (!tally.has_room_for_word(canvas, line)).then(|| Fact::new(tally.word(canvas), Paint::Ink))
     }
 
     /// Says what the tallies on the voters have to reach, while there are any.
-    pub(super) fn draw_majority(&self, canvas: &mut Canvas<'_>, line: Rect, align: f64) {
+    pub(crate) fn draw_majority(&self, canvas: &mut Canvas<'_>, line: Rect, align: f64) {
         let Some(tally) = self.0.first() else { return };
         let numbers = [("n", tally.majority().to_string()), ("of", tally.seats().to_string())];
         let text = canvas.stage.fill("quorum.majority", &numbers);
@@ -56,9 +66,9 @@ impl Votes {
         canvas.add("majority", Layer::Note, None, vec![text.bold().aligned(align)]);
     }
 
-    /// Draws all tallies side by side, for rows that have no room for them.
-    pub(super) fn draw_together(&self, canvas: &mut Canvas<'_>, area: Rect) {
-        tally::draw_side_by_side(canvas, &self.0, area);
+    /// Draws all tallies side by side, for a ring that has no room for them.
+    pub(crate) fn draw_together(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect) {
+        tally::draw_side_by_side(scene, canvas, &self.0, area);
     }
 }
 
