@@ -81,7 +81,9 @@ fn measure(page: &Page, line: &str) -> Result<Option<String>> {
         factor = if name.contains("pane") {
             f64::min(22.0 / smallest_text, real_width / 320.0)
         } else {
-            18.0 / smallest_text * f64::min(real_width / 1280.0, real_height / 520.0).max(1.0)
+            let growth = f64::min(real_width / 1280.0, real_height / 520.0).max(1.0);
+            let wide_from = if name.ends_with("-cluster") { 641.0 } else { 851.0 };
+            f64::min(growth * f64::max(20.0 / 15.0, 18.0 / smallest_text), real_width / wide_from)
         };
     }
     let size = [real_width, real_height].map(|side| (side / factor).round());

@@ -1,15 +1,16 @@
 //! The room that a scene is laid out for, and the factor by which the page enlarges the result.
 //!
 //! For a projector, a presentation lays the scene out for a smaller area, in the compact form of the wide layout, and
-//! enlarges it until its labels are at least 18 px. When a card opens below a scene, there or on a phone, the scene
+//! enlarges it until its labels have 20 px. When a card opens below a scene, there or on a phone, the scene
 //! keeps its layout and scrolls. The first screen is laid out for the size of the loading picture, so nothing jumps
 //! at the start.
 
 use kraftscope_core::beats::Subject;
 use kraftscope_scenes::{NARROW_BELOW, SIDE_BY_SIDE, THREE_COLUMNS};
 
-/// The size of secondary labels on a projector, in CSS pixels. Names are a fifth larger.
-const PROJECTED_TEXT: f64 = 18.0;
+/// The size of secondary labels on a projector, in CSS pixels, and the least that they have in a crowded picture.
+const PROJECTED_TEXT: f64 = 20.0;
+const MIN_PROJECTED_TEXT: f64 = 18.0;
 /// The stage of a 1280 x 720 projector. A larger one shows the same picture, enlarged.
 const PROJECTOR_STAGE: (f64, f64) = (1280.0, 520.0);
 /// A stage that is narrower than this is a phone's, even in a presentation.
@@ -108,7 +109,9 @@ impl Fit {
     /// The factor for a picture of this height, given the factor of its room.
     pub(super) fn factor_for(self, subject: Subject, factor: f64, height: f64, stage: StageSize) -> f64 {
         match self {
-            Fit::Projected => factor.min((stage.height / height).max(PROJECTED_TEXT / label_size(subject))),
+            Fit::Projected => {
+                factor.min((stage.height / height).max(MIN_PROJECTED_TEXT / label_size(subject)))
+            }
             Fit::AboveBars | Fit::ProjectedAboveBars => {
                 factor.min((stage.height / height).max(MIN_FACTOR_ABOVE_BARS))
             }
@@ -166,10 +169,11 @@ fn projection(subject: Subject, width: f64, height: f64) -> f64 {
     if width < MIN_PROJECTOR_WIDTH {
         return 1.0;
     }
-    let text = PROJECTED_TEXT * (width / PROJECTOR_STAGE.0).min(height / PROJECTOR_STAGE.1).max(1.0);
+    let growth = (width / PROJECTOR_STAGE.0).min(height / PROJECTOR_STAGE.1).max(1.0);
+    let factor = (PROJECTED_TEXT / CLOSE_UP_TEXT).max(MIN_PROJECTED_TEXT / label_size(subject));
     let wide_from = if subject == Subject::Cluster { NARROW_BELOW } else { SIDE_BY_SIDE };
     // The extra pixel keeps a rounding error from choosing the narrow layout.
-    (text / label_size(subject)).min(width / (wide_from + 1.0))
+    (growth * factor).min(width / (wide_from + 1.0))
 }
 
 fn pane_projection(subject: Subject, width: f64) -> f64 {
