@@ -7,6 +7,7 @@ use crate::picture::icons::CROWN;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Paint, Picture};
 use crate::script::Token;
+use kraftscope_core::id::NodeId;
 use std::f64::consts::PI;
 
 /// The part of a change in which the crown flies.
@@ -81,8 +82,8 @@ fn free_path(from: Point, to: Point, pictures: [&Picture; 2]) -> Option<Curve> {
 }
 
 impl Crowning {
-    /// Moves the crown in a picture that shows this much of the change.
-    pub(super) fn apply(&self, picture: &mut Picture, changed: f64) {
+    /// Moves the crown in a picture that shows this much of the change. `shift` says how far a process has yet to move.
+    pub(super) fn apply(&self, picture: &mut Picture, changed: f64, shift: impl Fn(NodeId) -> Point) {
         if changed <= 0.0 || changed >= 1.0 {
             return;
         }
@@ -96,7 +97,10 @@ impl Crowning {
                 *at = path.at(flown);
                 *scale *= 1.0 + SWELL * (flown * PI).sin();
             }
-            None => *scale *= flown,
+            None => {
+                *scale *= flown;
+                item.shift = item.owner.map(shift).unwrap_or_default();
+            }
         }
     }
 }

@@ -8,10 +8,11 @@ use crate::parts::handles::Handles;
 use crate::parts::landmarks::Landmarks;
 use crate::picture::blend::MOVE;
 use crate::picture::layout::{radius, space};
-use crate::picture::place::{Place, Replica};
+use crate::picture::place::Place;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Hit, Item, Layer, Paint, Picture, Shape};
 use crate::script::{Phase, Schedule};
+use kraftscope_core::id::NodeKind;
 
 /// The part of a beat in which ballots are counted.
 const COUNT: (f64, f64) = (0.88, 1.0);
@@ -46,7 +47,7 @@ impl Animation {
             self.move_targets(&mut picture, moved);
         }
         for crowning in &self.crownings {
-            crowning.apply(&mut picture, changed);
+            crowning.apply(&mut picture, changed, |node| self.shift(node.into(), moved));
         }
         for removal in &self.removals {
             picture.items.extend(removal.items(progress, self.schedule.change));
@@ -149,11 +150,12 @@ impl Animation {
         matches!(place, Place::Replica(_)) && self.shift(place, 0.0).x.abs() > 1.0
     }
 
-    /// Keeps each replica clickable where it is drawn, while the rows make room for the ring.
+    /// Keeps brokers and replicas clickable where they are drawn, while the rows make room for the ring.
     fn move_targets(&self, picture: &mut Picture, moved: f64) {
         for target in &mut picture.targets {
-            if let Hit::Replica(partition, broker) = target.hit
-                && self.slides(Replica { partition, broker }.into())
+            if let Hit::Replica(_, node) | Hit::Node(node) = target.hit
+                && node.kind() == NodeKind::Broker
+                && self.shift(node.into(), 0.0).x.abs() > 1.0
                 && let Some(initial) = self.start.targets.iter().find(|initial| initial.hit == target.hit)
             {
                 let corner = |side| initial.area.at(side, side).towards(target.area.at(side, side), moved);

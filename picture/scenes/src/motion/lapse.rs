@@ -322,7 +322,10 @@ fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
     let is_misplaced = pulse.cargo == Cargo::Records && !canvas.conventions.shows_routine_records;
     // The rings of a Raft group's rows are election timers, and a session decides nothing there.
     let is_beside_point = canvas.is_raft_group() && pulse.to.kind() == NodeKind::Controller;
-    if is_misplaced || is_beside_point || !canvas.stage.shows_pulse(pulse) {
+    // In a settled ring, the standbys' timers show that they keep fetching.
+    let is_in_ring = [pulse.from, pulse.to].iter().all(|end| end.kind() == NodeKind::Controller)
+        && canvas.partition.is_some();
+    if is_misplaced || is_beside_point || is_in_ring || !canvas.stage.shows_pulse(pulse) {
         return None;
     }
     let route = canvas.route(trip_of(pulse))?;

@@ -227,7 +227,13 @@ impl Card {
             areas.title.cut_left(title_width)
         };
         let name = Shape::text(name.at(0.0, 0.5), title, size, self.tone).bold();
-        canvas.add(format!("card {}", self.place), Layer::Front, node, vec![name]);
+        // A heading fades instead of sliding over the ring that grows beside it.
+        let key = if self.has_figure {
+            format!("card {}", self.place)
+        } else {
+            format!("card {} {:.0}", self.place, area.x)
+        };
+        canvas.add(key, Layer::Front, node, vec![name]);
         canvas.attribute(self.place);
         if let Some(producer) = self.sender(scene) {
             if !is_tall || self.is_mirrored {

@@ -1,13 +1,12 @@
 //! The cards of clients, and what limits do to them: a throttle, a slow batch, and a record that cannot be read.
 
 use crate::geometry::Rect;
-use crate::parts;
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::card::{self, Card};
+use crate::parts::card::Card;
 use crate::parts::facts::Fact;
 use crate::parts::gauges::severity;
+use crate::parts::{self, small_record};
 use crate::picture::icons::CROSS;
-use crate::picture::layout::space;
 use crate::picture::{Layer, Paint, Shape};
 use crate::state::partitions::{crowned, high_watermark};
 use kraftscope_core::beats::Subject;
@@ -23,21 +22,13 @@ use kraftscope_words::caption::rounded;
 const BADGE: f64 = 18.0;
 const BADGE_ICON: f64 = 0.6;
 
-/// What holds a client up.
-#[derive(Clone, Debug)]
-pub(crate) struct Holdup {
-    pub(crate) line: (String, Paint),
-    /// How much of the bar under the client is filled, if it has one.
-    progress: Option<f64>,
-}
-
-/// What holds this client up at the moment, if it is running.
-pub(crate) fn holdup(
+/// What holds this client up at the moment if it is running, and how much of the bar under it is filled.
+fn holdup(
     scene: &Scene<'_, '_>,
     canvas: &Canvas<'_>,
     id: NodeId,
     health: Health,
-) -> Option<Holdup> {
+) -> Option<(Fact, Option<f64>)> {
     if health != Health::Up {
         return None;
     }
@@ -56,19 +47,12 @@ pub(crate) fn holdup(
         }
         _ => return None,
     };
-    Some(Holdup { line: (text, paint), progress })
+    Some((Fact::new(text, paint), progress))
 }
 
 /// Whether a consumer is working through a batch, as opposed to being blocked.
 pub(crate) fn is_processing(scene: &Scene<'_, '_>, id: NodeId) -> bool {
     scene.machine(id).is_some_and(|machine| machine.task.is_some() && machine.stuck_at.is_none())
-}
-
-/// A bar on the bottom edge of a client's `card`.
-pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Option<&Holdup>) {
-    let Some(&Holdup { line: (_, paint), progress: Some(progress) }) = holdup else { return };
-    let track = Rect::around(card.at(0.5, 1.0), card.w - space::WIDE, space::SNUG);
-    card::bar(canvas, id.into(), track, progress, paint);
 }
 
 /// A client's card with its name and what holds it up.
@@ -81,9 +65,12 @@ pub(crate) fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, hea
     {
         card.facts.push(Fact::new(canvas.stage.text("row.leader-unknown"), Paint::Bad));
     }
-    if let Some(holdup) = holdup(scene, canvas, id, health) {
-        card.progress = holdup.progress.map(|fraction| (fraction, holdup.line.1));
-        card.facts.push(holdup.line.into());
+    if let Some((fact, progress)) = holdup(scene, canvas, id, health) {
+        card.progress = progress.map(|fraction| (fraction, fact.paint));
+        card.facts.push(fact);
+    }
+    if let Some(reply) = scene.stage.viewer.replies.iter().find(|reply| reply.client == id) {
+        card.facts.push(Fact::new(&reply.text, if reply.is_error { Paint::Bad } else { Paint::Quiet }));
     }
     card
 }
@@ -149,7 +136,7 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
 }
 
 /// `2 waiting`. Where the user sends the records, a single one is named, because no log may have it yet.
-pub(crate) fn waiting_text(scene: &Scene<'_, '_>, producer: NodeId, count: u32) -> String {
+fn waiting_text(scene: &Scene<'_, '_>, producer: NodeId, count: u32) -> String {
     let insight = scene.insight(producer);
     match insight.waiting_value {
         Some(value) if count == 1 && insight.has_send_button && !value.is_empty() => {
@@ -160,7 +147,7 @@ pub(crate) fn waiting_text(scene: &Scene<'_, '_>, producer: NodeId, count: u32) 
 }
 
 /// Says that idempotence is off, where no lesson's text does.
-pub(crate) fn idempotence(scene: &Scene<'_, '_>, producer: NodeId) -> Option<String> {
+fn idempotence(scene: &Scene<'_, '_>, producer: NodeId) -> Option<String> {
     let insight = scene.insight(producer);
     (insight.lacks_idempotence && insight.has_send_button).then(|| scene.stage.text("idempotence-off"))
 }
@@ -175,6 +162,11 @@ fn acknowledged(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, count: u32) -> Fact 
         ["acknowledged", "acked"]
     };
     Fact::new(canvas.stage.count(key, count), Paint::Ok).or_brief(canvas.stage.count(brief, count))
+}
+
+/// Whether the scene shows a whole cluster with several partitions.
+fn is_overview(scene: &Scene<'_, '_>) -> bool {
+    scene.stage.subject == Subject::Cluster && scene.partition.is_none()
 }
 
 /// Whether the counts of clients can include partitions that the scene does not show.
@@ -208,7 +200,7 @@ fn outdated_leader(
     let mut ends =
         scene.script.messages.iter().map(|message| [message.trip.from.node(), message.trip.to.node()]);
     let has_learned = ends.any(|ends| ends == [Some(producer), Some(leader)]);
-    if leader == cached || has_learned || !scene.shows(Sign::Acks) {
+    if leader == cached || has_learned || !scene.shows(Sign::Acks) || is_overview(scene) {
         return None;
     }
     let fact = Fact::new(canvas.stage.count("cached-leader", canvas.stage.words.node(cached)), Paint::Bad);
@@ -231,6 +223,7 @@ pub(crate) fn consumer(
         return card;
     }
     if scene.machine(consumer.id).is_some()
+        && !is_overview(scene)
         && let Some(lag) = lag(scene, consumer)
     {
         card.facts
@@ -255,7 +248,10 @@ pub(crate) fn consumer(
         let fact = Fact::new(canvas.stage.count("has-skipped.long", skipped), Paint::Warning);
         card.facts.push(fact.or_brief(canvas.stage.count("has-skipped", skipped)));
     }
-    if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition) {
+    if is_overview(scene) {
+        card.facts.push(backlog(scene, consumer));
+    } else if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition)
+    {
         let mark = if scene.shows(Sign::Readers) { "▼ " } else { "" };
         let [text, brief] = ["next-offset", "next-offset.brief"]
             .map(|key| format!("{mark}{}", canvas.stage.count(key, offset)));
@@ -272,6 +268,28 @@ pub(crate) fn consumer(
         card.facts.push(Fact::new(canvas.stage.text("not-assigned"), Paint::Quiet));
     }
     card
+}
+
+/// The committed records that a consumer has yet to read. It can own partitions before it has positions in them.
+fn backlog(scene: &Scene<'_, '_>, consumer: &ConsumerView) -> Fact {
+    let stage = scene.stage;
+    let counts = stage.subject.partitions(scene.view).filter_map(|row| {
+        let (_, position) = consumer.positions.iter().find(|(partition, _)| *partition == row.partition)?;
+        let unread = *position..high_watermark(row);
+        // A consumer passes the entries of Raft leaders only together with the next record.
+        let cells = row.shown().into_iter().flat_map(|copy| &copy.log.cells);
+        let no_ops = cells.filter(|cell| unread.contains(&cell.offset) && small_record::is_no_op(cell));
+        Some(unread.end.0.saturating_sub(position.0 + no_ops.count() as u64))
+    });
+    match counts.reduce(|sum, count| sum + count) {
+        None => {
+            let owned = consumer.membership.as_ref().map_or(0, |membership| membership.owned.len());
+            Fact::new(stage.count("member.reading", owned), Paint::Quiet)
+                .or_brief(stage.count("member.reading.short", owned))
+        }
+        Some(0) => Fact::new(stage.text("cluster.no-lag"), Paint::Quiet),
+        Some(count) => Fact::new(stage.count("cluster.unread", count), Paint::Consumer),
+    }
 }
 
 /// A consumer's `count` of records, which is in its memory: a stopped one has none, and once any has restarted, all

@@ -2,12 +2,14 @@
 
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Anchor, Canvas, Scene};
+use crate::parts::facts::Fact;
 use crate::picture::icons::{BROOM, CROSS, CROWN, DATABASE, EYE, GAP, HEXAGON, PAUSE, PENCIL, PENTAGON};
 use crate::picture::layout::stroke;
 use crate::picture::place::Place;
 use crate::picture::{Form, Layer, Paint, Shape};
-use crate::state::network;
+use crate::state::{network, servers};
 use crate::text::bold_width_of;
+use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::Health;
 
@@ -24,6 +26,9 @@ const DETAILED_FROM: f64 = 34.0;
 /// The radius of a badge, as a part of the figure's size and at least.
 const BADGE_SHARE: f64 = 0.21;
 const MIN_BADGE_RADIUS: f64 = 6.0;
+/// The scale of the controller's hexagon on a broker, for each unit of the figure's size and at least.
+const HEXAGON_SHARE: f64 = 0.02;
+const MIN_HEXAGON_SCALE: f64 = 0.55;
 
 /// What a figure is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,6 +66,8 @@ pub(crate) struct Figure {
     pub(crate) is_isolated: bool,
     /// It is grey, but has not failed: an application that is not running, or a process whose state is unknown.
     pub(crate) is_idle: bool,
+    /// A broker that acts as the controller has a small hexagon.
+    pub(crate) is_controller: bool,
 }
 
 impl Kind {
@@ -83,6 +90,17 @@ impl Kind {
             Kind::Consumer => Paint::Consumer,
         }
     }
+}
+
+/// The role of a broker that acts as the controller, in the Cluster scene. Other scenes give that role its own figure.
+pub(crate) fn controller_role(scene: &Scene<'_, '_>, node: NodeId) -> Option<Fact> {
+    if scene.stage.subject != Subject::Cluster || scene.view.ensemble.is_none() {
+        return None;
+    }
+    scene.view.brokers.iter().find(|broker| broker.id == node)?.controller_epoch?;
+    let is_stale = servers::controller_broker(scene.view) != Some(node);
+    let (key, paint) = if is_stale { ("stale-controller", Paint::Bad) } else { ("controller", Paint::Heart) };
+    Some(Fact::new(scene.stage.text(key), paint))
 }
 
 /// The largest square in `area` that has room for a crown above it.
@@ -118,6 +136,7 @@ impl Figure {
             rank: Rank::Plain,
             is_isolated: false,
             is_idle: false,
+            is_controller: false,
         }
     }
 
@@ -133,6 +152,7 @@ impl Figure {
             health,
             is_isolated: network::is_isolated(scene.view, node),
             is_idle: is_application && health == Health::Down,
+            is_controller: health == Health::Up && controller_role(scene, node).is_some(),
             ..Figure::of_node(node)
         }
     }
@@ -151,6 +171,13 @@ impl Figure {
         canvas.omit();
         if let Some(crown) = self.crown(square) {
             canvas.add(format!("{CROWN_KEY} {place}"), Layer::Front, place.node(), vec![crown]);
+        }
+        if self.is_controller {
+            // The other corners have the badge, a question's letter and the words.
+            let scale = (square.w * HEXAGON_SHARE).max(MIN_HEXAGON_SCALE);
+            let mark = Shape::icon(HEXAGON, square.at(0.0, 0.0), scale, Paint::Heart);
+            let shapes = vec![mark.edged(Paint::Paper, stroke::THIN / scale)];
+            canvas.add(format!("controller {place}"), Layer::Front, place.node(), shapes);
         }
     }
 

@@ -4,7 +4,6 @@ pub(crate) mod beside;
 pub(crate) mod canvas;
 pub(crate) mod card;
 pub(crate) mod clients;
-pub(crate) mod columns;
 pub mod controls;
 pub(crate) mod conventions;
 pub(crate) mod countdown;
@@ -29,6 +28,7 @@ pub(crate) mod slots;
 pub(crate) mod small_record;
 pub(crate) mod split;
 pub(crate) mod stranded;
+pub(crate) mod strip;
 pub(crate) mod tally;
 pub(crate) mod tier;
 pub(crate) mod token;
@@ -40,8 +40,8 @@ use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::picture::icons::{CORNER, CORNER_INSET, HEART, POWER};
 use crate::picture::layout::{line_height, radius, space, stroke};
-use crate::picture::place::{Place, Replica};
-use crate::picture::{Form, Hit, Layer, Paint, Shape};
+use crate::picture::place::Place;
+use crate::picture::{Form, Layer, Paint, Shape};
 use crate::state::committed::is_committed;
 use crate::state::partitions::record_lines;
 use crate::text::{bold_width_of, fit_number, width_of};
@@ -53,7 +53,7 @@ use kraftscope_words::Sign;
 use std::ops::RangeInclusive;
 
 /// The width of a session ring's line, as a part of its radius.
-const RIM_SHARE: f64 = 0.26;
+const RIM_SHARE: f64 = 0.34;
 
 /// The colour of a process, which its name also has in captions.
 pub(crate) const fn tone(node: NodeId) -> Paint {
@@ -309,63 +309,6 @@ fn record_texts(canvas: &Canvas<'_>, area: Rect, cell: &CellView, ink: Paint) ->
     };
     let title = line(&first, -apart);
     [if bold_width_of(&first, size) <= width { title.bold() } else { title }, line(&second, apart)]
-}
-
-/// Draws a record in a log and makes it clickable.
-pub(crate) fn stored(
-    canvas: &mut Canvas<'_>,
-    partition: TopicPartition,
-    broker: NodeId,
-    area: Rect,
-    cell: &CellView,
-    look: Look,
-) {
-    if canvas.removed.contains(&(Replica { partition, broker }, cell.offset)) {
-        return;
-    }
-    let key = format!(
-        "record {}-{} {broker} {} {}",
-        partition.topic.0, partition.partition, cell.offset, cell.epoch
-    );
-    canvas.add(key, Layer::Record, Some(broker), record(canvas, area, cell, look));
-    canvas
-        .explain_at(Replica { partition, broker }, cell.offset, |canvas| meaning::record(canvas, cell, look));
-    let label = shared_label(canvas, cell, look);
-    canvas.target(Hit::Record(partition, broker, cell.offset), area, label);
-}
-
-/// The [`record_label`], which is worded once for equal copies: it costs more than the record's shapes.
-fn shared_label(canvas: &mut Canvas<'_>, cell: &CellView, look: Look) -> String {
-    let mut recent = canvas.record_labels.iter().rev().take(crate::CELLS as usize);
-    if let Some((.., label)) =
-        recent.find(|(other, is_committed, _)| other == cell && *is_committed == look.committed)
-    {
-        return label.clone();
-    }
-    let label = record_label(canvas, cell, look);
-    canvas.record_labels.push((*cell, look.committed, label.clone()));
-    label
-}
-
-/// Three dots, one above the other.
-pub(crate) fn ellipsis(centre: Point) -> Vec<Shape> {
-    const DOT: f64 = 3.0;
-    let dot = |row: f64| Rect::around(centre.by(0.0, row * 2.0 * DOT), DOT, DOT);
-    [-1.0, 0.0, 1.0].map(|row| Shape::rect(dot(row), DOT / 2.0, Paint::Quiet)).into()
-}
-
-/// Shows that a log continues to the left of its `first` cell, with three dots. A line would look like an offset.
-pub(crate) fn earlier_records(canvas: &mut Canvas<'_>, replica: Replica, first: Rect) {
-    let shapes = ellipsis(first.at(0.0, 0.5).by(-space::TIGHT, 0.0));
-    canvas.add(format!("earlier {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
-    canvas.explain(replica, |canvas| canvas.stage.text("say.earlier"));
-}
-
-/// The same to the right of its `last` cell.
-pub(crate) fn later_records(canvas: &mut Canvas<'_>, replica: Replica, last: Rect) {
-    let shapes = ellipsis(last.at(1.0, 0.5).by(space::TIGHT, 0.0));
-    canvas.add(format!("later {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
-    canvas.explain(replica, |canvas| canvas.stage.text("say.later"));
 }
 
 /// A record in words.

@@ -6,8 +6,23 @@ use crate::parts::card::{Areas, Card};
 use crate::parts::facts;
 use crate::parts::sites;
 use crate::parts::slots::Align;
-use crate::picture::layout::{line_height, space};
+use crate::picture::layout::{Fonts, line_height, space};
 use crate::text::bold_width_of;
+
+/// The diameter of a disc above its words.
+const DISC: f64 = 64.0;
+
+/// The height of a card with its disc above its name, this many lines of facts and a slot.
+pub(crate) fn height(fonts: Fonts, lines: usize) -> f64 {
+    DISC + space::SNUG + line_height(fonts.name) + fonts.label_height(lines + 2) + space::HAIR
+}
+
+/// The areas of such a card.
+pub(crate) fn areas(fonts: Fonts, mut body: Rect) -> Areas {
+    let figure = Rect::around(body.cut_top(DISC + space::SNUG).cut_top(DISC).middle(), DISC, DISC);
+    let title = body.cut_top(line_height(fonts.name));
+    Areas { figure, title, facts: body, slot: { body }.cut_bottom(fonts.label_height(2)) }
+}
 
 /// Draws a card with its words centred, or else aligned to the right. Facts that share one line start at its right end,
 /// so that the lasting ones stay in place.

@@ -195,13 +195,55 @@ impl Rect {
     }
 }
 
-/// The first of a scene's densities whose height fits this room.
-pub(crate) fn first_fitting<T>(
+/// The first of a scene's densities whose height fits this room, or else the last, with which the scene scrolls.
+pub(crate) fn fitting_or_last<T>(
     densities: impl IntoIterator<Item = T>,
     room: f64,
     height: impl Fn(&T) -> f64,
-) -> Option<T> {
-    densities.into_iter().find(|density| height(density) <= room)
+) -> T {
+    let mut densities = densities.into_iter().peekable();
+    loop {
+        let density = densities.next().expect("a scene has a density");
+        if densities.peek().is_none() || height(&density) <= room {
+            return density;
+        }
+    }
+}
+
+/// Parts of known heights, one below the other. It measures and places them from one list.
+#[derive(Clone, Debug)]
+pub(crate) struct Stack<T> {
+    parts: Vec<(T, f64)>,
+    gap: f64,
+}
+
+impl<T: Copy> Stack<T> {
+    pub(crate) fn new(parts: impl IntoIterator<Item = (T, f64)>, gap: f64) -> Stack<T> {
+        Stack { parts: parts.into_iter().collect(), gap }
+    }
+
+    pub(crate) const fn len(&self) -> usize {
+        self.parts.len()
+    }
+
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.parts.is_empty()
+    }
+
+    /// Its height with a gap after the last part.
+    pub(crate) fn outer_height(&self) -> f64 {
+        self.parts.iter().map(|(_, height)| height + self.gap).sum()
+    }
+
+    pub(crate) fn height(&self) -> f64 {
+        (self.outer_height() - self.gap).max(0.0)
+    }
+
+    /// Cuts the parts and their gaps from the top of `area`.
+    pub(crate) fn cut_from(&self, area: &mut Rect) -> Vec<(T, Rect)> {
+        let place = |&(part, height): &(T, f64)| (part, area.cut_top(height + self.gap).cut_top(height));
+        self.parts.iter().map(place).collect()
+    }
 }
 
 /// The length of `count` things of this size, with gaps between them.

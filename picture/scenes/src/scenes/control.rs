@@ -22,10 +22,17 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{ClusterView, Health, QuorumRole, ZooKeeperView};
 use kraftscope_words::Sign;
 
-/// The widths of the ring, from the largest to the smallest. Only the last two are for a settled one.
-const WIDTHS: [f64; 6] = [370.0, 310.0, 250.0, 196.0, 132.0, 104.0];
-const SETTLED: usize = 4;
+/// The widths of the ring, from the largest to the smallest.
+const WIDTHS: [f64; 7] = [370.0, 310.0, 250.0, NAMED, LEAST_GROWN, SMALL, 104.0];
+const LEAST_GROWN: f64 = 196.0;
+/// A settled ring has the first of these if it could still grow to `AMPLE`, and then names the roles of its members.
+const NAMED: f64 = 216.0;
+const SMALL: f64 = 132.0;
+const AMPLE: f64 = WIDTHS[1];
+const NAMED_HEIGHT: f64 = 184.0;
 const MAX_HEIGHT: f64 = 350.0;
+/// The width of the heading beside a low ring, if the tallies have the rest of its line.
+const MAX_HEADING_WIDTH: f64 = 440.0;
 /// The greatest diameters of a dial in a settled ring, in a grown one, and in a low one above the rows.
 const SMALL_DIAL: f64 = 44.0;
 const GROWN_DIAL: f64 = 66.0;
@@ -39,7 +46,15 @@ const GROWN_BLOCKS: [f64; 3] = [170.0, 92.0, 46.0];
 pub(crate) struct ControlPlane {
     /// The controllers, or ZooKeeper.
     pub(crate) place: Place,
-    is_grown: bool,
+    size: Size,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Size {
+    /// Settled, on the first screen, which has no words for the roles.
+    Plain,
+    Settled,
+    Grown,
 }
 
 /// A ring that is drawn.
@@ -61,7 +76,7 @@ fn votes(view: &ClusterView) -> (usize, usize) {
 }
 
 /// Whether a majority is left, unless all members are.
-pub(crate) fn majority(scene: &Scene<'_, '_>) -> Option<Fact> {
+fn majority(scene: &Scene<'_, '_>) -> Option<Fact> {
     let (running, count) = votes(scene.view);
     let stage = scene.stage;
     let args = [("n", running.to_string()), ("of", count.to_string())];
@@ -90,8 +105,11 @@ fn is_settled(view: &ClusterView) -> bool {
 }
 
 impl ControlPlane {
+    /// The heights of a ring above tiles, and above rows that scroll.
+    pub(crate) const BLOCK: f64 = BLOCKS[0];
+    pub(crate) const LOW_BLOCK: f64 = BLOCKS[1];
     /// The least widths of a ring that has grown, and of any ring.
-    pub(crate) const LEAST_WIDTHS: [f64; 2] = [WIDTHS[SETTLED - 1], WIDTHS[WIDTHS.len() - 1]];
+    pub(crate) const LEAST_WIDTHS: [f64; 2] = [LEAST_GROWN, WIDTHS[WIDTHS.len() - 1]];
 
     /// `None` if the cluster has no servers besides its brokers.
     pub(crate) fn of(scene: &Scene<'_, '_>) -> Option<ControlPlane> {
@@ -100,23 +118,27 @@ impl ControlPlane {
         let place = if view.ensemble.is_some() { Place::ZooKeeper } else { Place::Controllers };
         // Only the Cluster scene has beats for an election, and a point of view does not know how that stands.
         let tells_elections = scene.stage.subject == Subject::Cluster && scene.belief.is_none();
-        (count > 0)
-            .then(|| ControlPlane { place, is_grown: tells_elections && count > 1 && !is_settled(view) })
+        let size = match scene.stage.is_plain() {
+            _ if tells_elections && count > 1 && !is_settled(view) => Size::Grown,
+            true => Size::Plain,
+            false => Size::Settled,
+        };
+        (count > 0).then_some(ControlPlane { place, size })
     }
 
-    /// The widths that the ring can have beside the rows, the best first.
-    pub(crate) fn widths(self) -> &'static [f64] {
-        if self.is_grown { &WIDTHS } else { &WIDTHS[SETTLED..] }
-    }
-
-    /// Whether only a grown ring has this width.
-    pub(crate) fn is_large(width: f64) -> bool {
-        width > WIDTHS[SETTLED]
+    /// Its width beside the rows, given which widths fit there.
+    pub(crate) fn width(self, fits: impl Fn(f64) -> bool) -> Option<f64> {
+        let most = WIDTHS.into_iter().find(|width| fits(*width))?;
+        Some(match self.size {
+            Size::Grown => most,
+            Size::Settled if most >= AMPLE => NAMED,
+            Size::Settled | Size::Plain => most.min(SMALL),
+        })
     }
 
     /// The heights that the ring can have above the rows, the best first.
-    pub(crate) const fn block_heights(self) -> [f64; 3] {
-        if self.is_grown { GROWN_BLOCKS } else { BLOCKS }
+    pub(crate) fn block_heights(self) -> [f64; 3] {
+        if self.size == Size::Grown { GROWN_BLOCKS } else { BLOCKS }
     }
 
     /// Draws the ring and its heading in an area above the rows. Its port is at the left (`side` is 0) or the right (1).
@@ -137,10 +159,13 @@ impl ControlPlane {
         let width = area.h + space::NORMAL;
         let ring = if side > 0.5 { area.cut_right(width) } else { area.cut_left(width) };
         area = area.inset(space::HAIR, 0.0);
-        if area.h > BLOCKS[0] {
-            let voters = voter::all(scene.view, None);
-            let line = area.cut_bottom(2.0 * fonts.label_height(1));
-            Votes::of(scene, &voters).draw_together(scene, canvas, line);
+        let tallies = if area.h > BLOCKS[0] {
+            Some(area.cut_bottom(2.0 * fonts.label_height(1)))
+        } else {
+            (area.w >= MAX_HEADING_WIDTH + WIDTHS[2]).then(|| area.cut_right(area.w - MAX_HEADING_WIDTH))
+        };
+        if let Some(line) = tallies {
+            Votes::of(scene, &voter::all(scene.view, None)).draw_together(scene, canvas, line);
         }
         heading.draw(scene, canvas, area, CardForm::TwoLines);
         self.draw_ring(scene, canvas, ring, side)
@@ -162,11 +187,12 @@ impl ControlPlane {
                 .or_brief(stage.text("sides"))
         }));
         card.facts.extend(majority);
+        card.facts.extend(super::znodes::facts(scene));
         card.facts.extend(facts);
         card
     }
 
-    /// Draws the ring in the middle of `room`, with its port at the left (`side` is 0) or the right (1).
+    /// Draws the ring at the top of `room`, with its port at the left (`side` is 0) or the right (1).
     pub(crate) fn draw_ring(
         self,
         scene: &Scene<'_, '_>,
@@ -178,11 +204,11 @@ impl ControlPlane {
         let controllers = voters.iter().map(|voter| controller(scene, canvas, voter));
         let zookeepers = scene.view.zookeepers.iter().map(|server| zookeeper(scene, canvas, server));
         let members: Vec<Member<'_>> = controllers.chain(zookeepers).collect();
-        let is_grown = self.is_grown && ControlPlane::is_large(room.w) && room.h > GROWN_BLOCKS[1];
-        let Layout { area, corner, seating, tallies } = if is_grown {
-            Layout::grown(room, members.len(), canvas.fonts, !voters.is_empty())
-        } else {
-            Layout::settled(room, members.len(), canvas.fonts)
+        let has_words = room.w >= LEAST_GROWN && room.h > GROWN_BLOCKS[1];
+        let Layout { area, corner, seating, tallies } = match self.size {
+            Size::Grown if has_words => Layout::grown(room, members.len(), canvas.fonts, !voters.is_empty()),
+            _ if has_words => Layout::named(room, members.len(), canvas.fonts),
+            _ => Layout::small(room, members.len(), canvas.fonts),
         };
         let membership =
             if self.place == Place::ZooKeeper { Membership::Location } else { Membership::Controllers };
@@ -195,7 +221,7 @@ impl ControlPlane {
             votes.draw_together(scene, canvas, line);
         }
         let gate = seating.gate(side);
-        let port = Point::new(area.at(side, 0.0).x, if is_grown { gate.y } else { area.middle().y });
+        let port = Point::new(area.at(side, 0.0).x, if has_words { gate.y } else { area.middle().y });
         for (member, seat) in members.iter().zip(&seating.seats) {
             if self.place == Place::Controllers && speaks(scene, member.id) {
                 canvas.alias(member.id, self.place);
@@ -228,13 +254,13 @@ struct Layout {
 
 impl Layout {
     /// A disc that just holds the members.
-    fn settled(room: Rect, count: usize, fonts: Fonts) -> Layout {
-        let size = room.w.min(room.h).min(WIDTHS[SETTLED]);
+    fn small(room: Rect, count: usize, fonts: Fonts) -> Layout {
+        let size = room.w.min(room.h).min(SMALL);
         let is_tight = size <= GROWN_BLOCKS[1];
         let inner = if is_tight {
             room.grow(if size > BLOCKS[0] { -space::TIGHT } else { -1.0 })
         } else {
-            Rect::around(room.middle(), 0.82 * size, 0.78 * size)
+            Rect::around(Rect { h: size, ..room }.middle(), 0.82 * size, 0.78 * size)
         };
         // The members of a ring above the rows keep room for their messages.
         let max_dial = if is_tight { (size / 3.0).max(TIGHT_DIAL) } else { SMALL_DIAL };
@@ -248,9 +274,20 @@ impl Layout {
         Layout { area, corner: if is_tight { size / 4.0 } else { diameter / 2.0 }, seating, tallies: None }
     }
 
+    fn named(room: Rect, count: usize, fonts: Fonts) -> Layout {
+        let area = Rect { h: room.h.min(NAMED_HEIGHT), ..room };
+        let wish = Wish { count, fonts, words: Words::Status, max_dial: SMALL_DIAL, has_names: false };
+        Layout {
+            area,
+            corner: space::LOOSE,
+            seating: Seating::fit(area.grow(-space::SNUG), wish),
+            tallies: None,
+        }
+    }
+
     fn grown(room: Rect, count: usize, fonts: Fonts, has_votes: bool) -> Layout {
-        let area = Rect::around(room.middle(), room.w, room.h.min(MAX_HEIGHT));
-        let mut inner = area.inset(space::SNUG, space::SNUG);
+        let area = Rect { h: room.h.min(MAX_HEIGHT), ..room };
+        let mut inner = area.grow(-space::SNUG);
         let words = if has_votes { Words::Vote } else { Words::Slot };
         let wish = Wish { count, fonts, words, max_dial: GROWN_DIAL, has_names: false };
         let mut seating = Seating::fit(inner, wish);
@@ -312,7 +349,7 @@ fn problem(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, health: Healt
 }
 
 /// The role of a controller, as the key of its text and its colour.
-pub(crate) fn role(view: &ClusterView, id: NodeId) -> (&'static str, Paint) {
+fn role(view: &ClusterView, id: NodeId) -> (&'static str, Paint) {
     let Some(server) = view.controllers.iter().find(|server| server.id == id) else {
         return match view.zookeepers.iter().find(|server| server.id == id).map(|server| server.role) {
             Some(QuorumRole::Leader) => ("leader", Paint::ZooKeeper),

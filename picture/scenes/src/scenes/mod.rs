@@ -12,7 +12,8 @@ pub(crate) mod metadata;
 pub(crate) mod partition;
 pub(crate) mod quorum;
 pub mod sequence;
-pub(crate) mod zookeeper;
+pub(crate) mod znodes;
+mod zookeeper;
 
 use crate::motion::lapse::{draw_clock, draw_traffic};
 use crate::parts::canvas::{self, Canvas, CanvasOf, Cues};

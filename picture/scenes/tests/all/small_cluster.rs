@@ -166,7 +166,7 @@ fn each_replica_says_what_its_signs_mean() {
     let mut history = cluster(Mode::KRaft, 1, &with_partitions(2));
     play(&mut history, "send producer-1 orders-0 - 1; run 1s; isolate broker-1; run 12s");
     let picture = still(&history, Subject::Cluster, LAPTOP);
-    let facts = texts_of(&picture, "fact replica");
+    let facts = texts_of(&picture, "fact broker");
     for text in ["stale leader", "not in the ISR", "leader, epoch 1", "high watermark 1", "follower, in sync"]
     {
         assert!(facts.contains(&text), "no '{text}' in {facts:?}");

@@ -3,12 +3,13 @@
 use crate::checks::{Findings, texts};
 use crate::marks::still;
 use crate::runs::{SMALL, cluster, play, story, told};
-use kraftscope_core::beats::Subject;
+use kraftscope_core::beats::{self, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::Mode;
-use kraftscope_scenes::{Hit, Picture};
-use kraftscope_words::Sign;
+use kraftscope_scenes::{Hit, Picture, Stage};
+use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 
 /// The script that cuts these servers off from the others.
 fn split(history: &History, side: &[NodeId]) -> String {
@@ -59,11 +60,11 @@ fn five_controllers_split_into_named_sides_until_a_link_joins_them() {
 fn racks_sites_and_tiles_are_torn_too() {
     let sites = "brokers 4; site east b1 b2 c1 c2; site west b3 b4 c3";
     let layouts: [(&str, &[u16], usize); 5] = [
-        // The ring has two tears beside controller 3.
-        (sites, &[3, 4], 3),
-        (sites, &[1], 3),
-        ("brokers 4; set broker.rack a,a,b,b", &[1, 2], 3),
-        ("brokers 3; set broker.rack a,b,c", &[2], 4),
+        // The ring has one tear.
+        (sites, &[3, 4], 2),
+        (sites, &[1], 2),
+        ("brokers 4; set broker.rack a,a,b,b", &[1, 2], 2),
+        ("brokers 3; set broker.rack a,b,c", &[2], 3),
         ("brokers 12", &[4, 9], 3),
     ];
     let mut findings = Findings::default();
@@ -77,10 +78,30 @@ fn racks_sites_and_tiles_are_torn_too() {
         let picture = still(&history, Subject::Cluster, &[]);
         assert_eq!((count(&picture, "tear"), count(&picture, "cut")), (tears, 0), "{layout} {brokers:?}");
         let lanes = still(&history, Subject::Partition(TopicPartition::default()), &[]);
-        assert_eq!(count(&lanes, "tear") > 0, brokers[0] <= 3, "{layout} {brokers:?}");
+        assert_eq!(count(&lanes, "tear") > 1, brokers[0] <= 3, "{layout} {brokers:?}");
         findings.check_frames(layout, &mut history, Subject::Cluster, &[], stretch);
     }
     findings.assert_none();
+}
+
+#[test]
+fn a_broker_that_reaches_the_active_controller_has_a_whole_wire_while_the_others_vote() {
+    let mut history = cluster(Mode::KRaft, 1, "topic orders replicas 3 first-broker 1");
+    let active = history.sim().world().active_controller().unwrap();
+    let script = format!("{}; run 5s", split(&history, &[NodeId::broker(1), active]));
+    let stretch = play(&mut history, &script);
+    let beats = beats::between(&history, Subject::Cluster, stretch, false);
+    let vote = beats.iter().find(|beat| beat.kind == beats::Kind::Ballot).unwrap();
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    let stage = Stage::new(words, Subject::Cluster, (1366.0, 558.0));
+    let picture = stage.sample(&mut history, vote, std::iter::once(1.0)).remove(0);
+    let is_cut = |broker| {
+        picture
+            .items
+            .iter()
+            .any(|it| it.key.starts_with("cut ") && it.key.contains("controller") && it.key.contains(broker))
+    };
+    assert_eq!(["broker-1", "broker-2"].map(is_cut), [false, true]);
 }
 
 #[test]

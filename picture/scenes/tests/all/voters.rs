@@ -56,7 +56,7 @@ fn each_of_three_rivals_has_a_tally_and_a_refusal_names_the_vote() {
     }
     for beat in [ballot, elected] {
         let picture = frame(&mut history, beat, DESKTOP, 1.0);
-        assert_eq!(tally(&picture, NodeId::controller(2)), "1✕ 2✓ 3✕ 4✕ 5✕");
+        assert_eq!(tally(&picture, NodeId::controller(2)), "votes 1✕ 2✓ 3✕ 4✕ 5✕");
         for item in items(&picture, "tally") {
             assert!(item.texts().all(|(_, text)| station(&picture, item.owner.unwrap()).encloses(&text)));
         }
@@ -78,7 +78,7 @@ fn the_first_record_travels_to_the_followers_before_a_majority_confirms_it() {
             [0.37, 1.0].map(|progress| frame(&mut history, beats.last().unwrap(), DESKTOP, progress));
         assert!(station(&early, leader).grow(30.0).contains(items(&early, "parcel")[0].shift));
         assert_eq!(tally(&early, leader).matches('✓').count(), 1);
-        assert!(shows(&last, "confirmed"));
+        assert!(tally(&last, leader).starts_with("confirmed"));
         assert_eq!(tally(&last, leader).matches('✓').count(), count / 2 + 1);
         assert!(
             items(&last, "wire").iter().any(|label| label.texts().any(|(text, _)| text.starts_with("Here")))

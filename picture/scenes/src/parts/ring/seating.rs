@@ -9,7 +9,7 @@ const DIALS: [f64; 11] = [104.0, 88.0, 76.0, 66.0, 58.0, 50.0, 44.0, 38.0, 32.0,
 /// A larger dial rather shrinks than leave a wire no room.
 const MAX_CRAMPED_DIAL: f64 = 38.0;
 /// The width of a status, in small font sizes.
-const STATUS_EMS: f64 = 5.2;
+const STATUS_EMS: f64 = 4.3;
 /// The least width in which every label fits on two lines, and the greatest width of a member's words.
 const SLOT_WIDTH: f64 = 134.0;
 const MAX_WORDS_WIDTH: f64 = 240.0;
@@ -189,6 +189,9 @@ impl Plan {
         let side = match self.is_stacked() {
             _ if !has_words => radius,
             true => radius.max(self.min_width() / 2.0).max((self.area.w / 5.0).min(MAX_WORDS_WIDTH / 2.0)),
+            false if self.wish.has_names => {
+                radius + space::SNUG + self.min_width().max((self.area.w / 3.7).min(MAX_WORDS_WIDTH))
+            }
             false => radius + space::SNUG + self.min_width(),
         };
         // A crown rises a little above its dial.

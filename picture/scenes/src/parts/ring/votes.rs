@@ -7,7 +7,7 @@ use crate::parts::facts::Fact;
 use crate::parts::tally::{self, Question, Tally};
 use crate::parts::voter::Voter;
 use crate::picture::{Layer, Paint, Shape};
-use kraftscope_core::beats::Kind;
+use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::Health;
 use kraftscope_words::Sign;
@@ -37,6 +37,8 @@ impl Votes {
         let is_electing = voter.leader.is_none() && voter.health == Health::Up && !voter.is_observer;
         let text = match voter.voted {
             _ if voter.crown().is_some() || voter.health == Health::Down => return,
+            // Beside rows of brokers, an old vote would look like an election.
+            _ if !is_electing && scene.stage.subject == Subject::Cluster => return,
             Some(voted) if voted == voter.id => scene.stage.text("voted.itself"),
             Some(voted) => scene.stage.count("voted", voted.number()),
             None if is_electing && !scene.is_peer(voter.id) && scene.shows(Sign::Votes) => {

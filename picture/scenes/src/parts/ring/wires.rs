@@ -10,11 +10,12 @@ use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
 use crate::parts::wires::{self, Current};
 use crate::parts::{self, split, token};
 use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::{Load, Message, Replacement, Track, Trip};
-use crate::state::network;
-use kraftscope_core::beats::Countdown;
-use kraftscope_core::id::NodeId;
+use crate::state::{network, servers};
+use kraftscope_core::beats::{Countdown, Timeout};
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::sort::Order;
 use kraftscope_core::view::{Health, QuorumRole};
 use kraftscope_words::caption::Sides;
@@ -28,8 +29,10 @@ const LANE: f64 = 14.5;
 const LANE_SHARE: f64 = 0.25;
 /// The side of the squares that make a wire a target.
 const TARGET: f64 = 24.0;
-/// How far a tear reaches to each side of the wire that it replaces, at most.
-const TEAR_REACH: f64 = 14.0;
+/// How far a tear stays from a member and its words.
+const TEAR_CLEARANCE: f64 = 6.0;
+/// It continues for at most this many steps beyond the ring.
+const MAX_TEAR_STEPS: usize = 30;
 
 #[derive(Debug)]
 struct Wire {
@@ -49,6 +52,8 @@ pub(crate) struct Wires {
     clearing: Clearing,
     /// The tracks of everything outside the ring.
     outer: Option<Rc<dyn Tracks>>,
+    /// The controllers whose links to brokers are not drawn, because the brokers' wires lead to the active one.
+    standbys: Vec<NodeId>,
 }
 
 impl Wires {
@@ -63,6 +68,7 @@ impl Wires {
         let sides = split::among(scene.view, &ids);
         let mut obstacles: Vec<Rect> = seating.seats.iter().flat_map(|seat| seat.areas()).collect();
         let mut all = Vec::new();
+        let mut gaps = Vec::new();
         for second in 0..members.len() {
             for first in 0..second {
                 let ends = [&members[first], &members[second]];
@@ -81,14 +87,18 @@ impl Wires {
                         wire.add_targets(scene, canvas, ends, path.at(button));
                     }
                 } else if are_neighbours {
-                    obstacles.push(wire.tear(canvas));
+                    gaps.push(wire.path().at(0.5));
                 }
                 all.push(wire);
             }
         }
+        obstacles.extend(tear(canvas, seating, &gaps));
         // In a small ring, a wire may have no room for a message.
         all.retain(|wire| wire.path().length() >= SIGN && seating.is_clear(wire.dials));
-        Wires { all, clearing: Clearing { bounds, obstacles }, outer: None }
+        let active = servers::active_controller(scene.view);
+        let standbys =
+            ids.into_iter().filter(|id| id.kind() == NodeKind::Controller && Some(*id) != active).collect();
+        Wires { all, clearing: Clearing { bounds, obstacles }, outer: None, standbys }
     }
 
     /// Makes them the scene's tracks, in addition to those that it has.
@@ -104,8 +114,41 @@ impl Wires {
 
     /// The tracks for a trip that has no wire in the ring.
     fn outer(&self, trip: Trip) -> Option<&dyn Tracks> {
-        if self.find(trip).is_none() { self.outer.as_deref() } else { None }
+        let is_standby = |end: Place| end.node().is_some_and(|node| self.standbys.contains(&node));
+        let is_hidden = trip.track == Track::Link && (is_standby(trip.from) || is_standby(trip.to));
+        if self.find(trip).is_none() && !is_hidden { self.outer.as_deref() } else { None }
     }
+}
+
+/// Tears the ring at these `gaps` between neighbours: straight through two, and otherwise from its centre. Each tear
+/// continues outwards as far as it can. Returns the areas around the gaps.
+fn tear(canvas: &mut Canvas<'_>, seating: &Seating, gaps: &[Point]) -> Vec<Rect> {
+    let is_free = |at: &Point| {
+        let mut taken = seating.seats.iter().flat_map(|seat| seat.areas());
+        seating.area.contains(*at) && !taken.any(|area| area.grow(TEAR_CLEARANCE).contains(*at))
+    };
+    let beyond = |from: Point, gap: Point| {
+        let steps = (1..).map(|step| {
+            from.towards(gap, 1.0 + f64::from(step) * space::TIGHT / from.distance(gap).max(1.0))
+        });
+        steps.take(MAX_TEAR_STEPS).take_while(is_free).last().unwrap_or(gap)
+    };
+    match *gaps {
+        [first, second] => {
+            split::tear(canvas, beyond(second, first), beyond(first, second), split::NARROW_SWING)
+        }
+        // Two members have one gap, in the ring's centre.
+        [only] => split::tear(
+            canvas,
+            beyond(only.by(1.0, 0.0), only),
+            beyond(only.by(-1.0, 0.0), only),
+            split::NARROW_SWING,
+        ),
+        _ => gaps.iter().for_each(|gap| {
+            split::tear(canvas, seating.centre(), beyond(seating.centre(), *gap), split::NARROW_SWING)
+        }),
+    }
+    gaps.iter().map(|gap| Rect::around(*gap, SIGN, SIGN)).collect()
 }
 
 /// Whether one of two members follows the other.
@@ -164,18 +207,6 @@ impl Wire {
             canvas.wires.push(path);
         }
         shapes
-    }
-
-    /// Draws a tear across its middle, and returns the area of that.
-    fn tear(&self, canvas: &mut Canvas<'_>) -> Rect {
-        let [from, to] = between(self.dials, 0.0);
-        let length = from.distance(to).max(1.0);
-        let reach = TEAR_REACH.min(self.dials[0].w / 3.0) / length;
-        let middle = from.towards(to, 0.5);
-        let [start, end] =
-            [-reach, reach].map(|reach| middle.by((from.y - to.y) * reach, (to.x - from.x) * reach));
-        split::tear(canvas, start, end, space::HAIR);
-        Rect::spanning(start, end)
     }
 
     /// Makes it clickable from end to end. If a follower uses it, the keyboard reaches its `button` too.
@@ -249,8 +280,13 @@ impl Tracks for Wires {
         self.outer(trip)?.fault_point(canvas, trip)
     }
 
+    /// The wires of the sessions are too short for a timer.
     fn timer_area(&self, canvas: &Canvas<'_>, countdown: Countdown) -> Option<Rect> {
-        self.outer.as_ref()?.timer_area(canvas, countdown)
+        if countdown.timeout == Timeout::ReplicaLag {
+            self.outer.as_ref()?.timer_area(canvas, countdown)
+        } else {
+            None
+        }
     }
 
     /// A record travels from dial to dial, because on its way to a shelf it would cover text.

@@ -7,11 +7,11 @@ use super::{Drawing, LINE, NAME, describe, links, slot, squares};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
 use crate::parts::card::cut_figure;
-use crate::parts::figure::Rank;
+use crate::parts::facts::Fact;
+use crate::parts::figure::{Rank, controller_role};
 use crate::parts::slots::Align;
 use crate::parts::{self, gauges, ground};
-use crate::picture::icons::HEXAGON;
-use crate::picture::layout::{space, stroke};
+use crate::picture::layout::space;
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
 use crate::state::servers;
 use kraftscope_core::time::Span;
@@ -25,9 +25,6 @@ const MIN_RING: f64 = 17.0;
 /// The sizes of the figure in a tile, and in a small one.
 const TILE_FIGURE: f64 = 25.0;
 const SMALL_TILE_FIGURE: f64 = 22.0;
-/// The scale of the controller's hexagon on a broker, for each unit of the figure's size and at least.
-const HEXAGON_SHARE: f64 = 0.02;
-const MIN_HEXAGON_SCALE: f64 = 0.55;
 const MIN_DIAL_WIDTH: f64 = 28.0;
 const MAX_DIAL_WIDTH: f64 = 96.0;
 const DIAL_HEIGHT: f64 = 12.0;
@@ -121,17 +118,15 @@ pub(super) fn status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView
             Paint::Quiet,
         )
     });
-    if broker.controller_epoch.is_some() {
-        let is_stale = servers::controller_broker(state.view) != Some(broker.id);
-        let role = canvas.stage.text(if is_stale { "stale-controller" } else { "controller" });
+    if let Some(Fact { text: role, paint, .. }) = controller_role(state.scene, broker.id) {
         let both =
             |text: &String| canvas.stage.fill("cluster.both", &[("a", role.clone()), ("b", text.clone())]);
         // "Controller, leads 0" would read as a partition's number.
         let kept = if phrase.paint == Paint::Quiet { 1 } else { usize::MAX };
         let mut texts: Vec<String> = phrase.texts.iter().take(kept).map(both).collect();
-        if phrase.paint == Paint::Quiet || is_stale {
+        if phrase.paint == Paint::Quiet || paint == Paint::Bad {
             texts.push(role.clone());
-            phrase.paint = if is_stale { Paint::Bad } else { Paint::Heart };
+            phrase.paint = paint;
         }
         phrase.texts.splice(0..0, texts);
     }
@@ -159,17 +154,9 @@ pub(super) fn figure(
     }
     let gauges = gauges::describe(state.scene, &drawing.canvas, None, broker.id);
     let description = describe::broker(&drawing.canvas, broker, &[status.whole(), &gauges]);
-    drawing.target(broker.id, Hit::Node(broker.id), area, description);
-    let canvas = &mut drawing.canvas;
-    state.figure(broker.id, broker.health).ranked(rank).draw(canvas, broker.id, square);
-    if broker.health == Health::Up && broker.controller_epoch.is_some() {
-        let scale = (square.w * HEXAGON_SHARE).max(MIN_HEXAGON_SCALE);
-        // The other corners have the badge, a question's letter and the words.
-        let centre = square.at(0.0, 0.0);
-        let mark =
-            Shape::icon(HEXAGON, centre, scale, Paint::Heart).edged(Paint::Paper, stroke::THIN / scale);
-        canvas.add(format!("controller {}", broker.id), Layer::Front, Some(broker.id), vec![mark]);
-    }
+    drawing.anchor(broker.id, area);
+    drawing.canvas.target(Hit::Node(broker.id), area, description);
+    state.figure(broker.id, broker.health).ranked(rank).draw(&mut drawing.canvas, broker.id, square);
 }
 
 pub(super) fn ring(
@@ -186,7 +173,10 @@ pub(super) fn ring(
 
 pub(super) fn name(canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let ink = if broker.health == Health::Down { Paint::Quiet } else { Paint::Ink };
-    Phrase::server(canvas.name(broker.id), ink)
+    // Its figure has its number too.
+    let name = canvas.name(broker.id);
+    let kind = name.trim_end_matches(char::is_numeric).trim_end().to_owned();
+    Phrase::new([name, kind], ink).optional()
 }
 
 pub(super) fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut area: Rect) {

@@ -1,33 +1,37 @@
-//! The clients beside the rows or, if width is short, below them.
+//! The clients' cards, right of the brokers or, if width is short, below them.
 
-use super::client::{self, Detail, Pose};
 use super::frame::{Frame, Slots};
 use super::grid::ClientPort;
 use super::phrase::Phrase;
 use super::state::State;
-use super::{Drawing, LINE, describe, slot};
+use super::{Drawing, FONTS, LINE, describe, links};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
-use crate::picture::layout::{extent, space};
+use crate::parts::card::{CardForm, TALL_WIDTH};
+use crate::parts::facts::Fact;
+use crate::parts::slots::Align;
+use crate::parts::{clients, portrait};
+use crate::picture::layout::{Stack, extent, fitting_or_last, space};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use kraftscope_core::id::{NodeId, NodeKind, Text};
+use crate::text::bold_width_of;
+use kraftscope_core::id::{NodeId, Text};
 use kraftscope_core::sort::Order;
-use kraftscope_words::Sign;
-use kraftscope_words::caption::distinct;
 
-/// The width of a client beside the rows, and the least and the greatest below them.
-const WIDTH_BESIDE: f64 = 144.0;
-const MIN_WIDTH: f64 = slot::TWO_LINES + 1.0;
-const MAX_WIDTH: f64 = 252.0;
-/// The lines below the name of a client beside the rows.
-const USUAL_LINES: usize = 2;
+/// The least width of a client below the brokers, the width from which its slot is beside its name, and the greatest.
+const MIN_WIDTH: f64 = 152.0;
+const LOW_WIDTH: f64 = 340.0;
+const MAX_WIDTH: f64 = 400.0;
+/// The most lines of facts above the slot of a client beside the brokers.
+const MAX_LINES: usize = 2;
+/// The part of a card that its name cannot use.
+const DISC_WIDTH: f64 = 44.0;
 const GAP: f64 = space::NORMAL;
 /// The height of a group's name, and of the count of the clients that are left out.
 const CAPTION: f64 = LINE + space::HAIR;
-/// The width of that count below the rows.
+/// The width of that count below the brokers.
 const COUNT_WIDTH: f64 = 36.0;
 
-/// Where the clients are, relative to the rows.
+/// Where the clients are, relative to the brokers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Placement {
     Beside,
@@ -40,32 +44,30 @@ struct Client {
     group: Option<Text>,
 }
 
-/// The space for the clients on one side of the rows.
+/// How a client's card is arranged.
 #[derive(Clone, Copy)]
-struct Column {
-    area: Rect,
-    /// The x of their bus.
-    bus: f64,
-    /// Where they are if it is higher than they are: 0 at its top, and 1 at its bottom.
-    align: f64,
-    /// The most lines below a name.
-    max_lines: usize,
-    pose: Pose,
+enum Form {
+    /// A large disc above its words, which have this many lines of facts above the slot.
+    Portrait(usize),
+    Card(CardForm),
 }
 
-/// Clients side by side below the rows.
-struct Shelf {
-    clients: Vec<Client>,
-    /// The x and the width of all of them.
-    area: Rect,
-    /// The number of clients that are left out.
-    omitted: usize,
-}
-
-impl Shelf {
-    fn cards(&self) -> impl Iterator<Item = (Client, Rect)> {
-        self.clients.iter().copied().zip(self.area.columns(self.clients.len(), GAP))
+impl Form {
+    fn height(self) -> f64 {
+        match self {
+            Form::Portrait(lines) => portrait::height(FONTS, lines),
+            Form::Card(form) => form.height(FONTS),
+        }
     }
+}
+
+/// A part of the column beside the brokers.
+#[derive(Clone, Copy)]
+enum Part {
+    Group(Text),
+    Card(NodeId, Form),
+    /// The number of clients that are left out.
+    Omitted(usize),
 }
 
 /// The producers and the consumers.
@@ -88,183 +90,110 @@ fn pick(state: &State<'_>, mut clients: Vec<Client>, count: usize) -> Vec<Client
     clients
 }
 
-/// The area that the clients and their buses leave for the rows.
-pub(super) fn area_between(state: &State<'_>, frame: Frame, placement: Placement) -> Rect {
-    let width = frame.spacing.bus + if placement == Placement::Below { 0.0 } else { WIDTH_BESIDE };
-    let mut area = frame.content();
-    area.cut_left(if state.view.producers.is_empty() { space::LOOSE } else { width });
-    area.cut_right(if state.view.consumers.is_empty() { space::LOOSE } else { width });
-    area
-}
-
-/// The x of the bus on a client's side of the rows.
-fn bus(frame: Frame, rows: Rect, client: NodeId) -> f64 {
-    let buses = rows.grow(frame.spacing.bus / 2.0);
-    if client.kind() == NodeKind::Producer { buses.x } else { buses.right() }
-}
-
-/// The width that the clients need right of the rows.
+/// The width that the clients need right of the brokers.
 pub(super) fn width_right(state: &State<'_>, placement: Placement) -> f64 {
     let has_clients = !state.view.producers.is_empty() || !state.view.consumers.is_empty();
-    if placement == Placement::Beside && has_clients { WIDTH_BESIDE } else { 0.0 }
+    if placement == Placement::Beside && has_clients { TALL_WIDTH } else { 0.0 }
 }
 
-/// A shelf of producers and one of consumers, each as near to its bus as the other allows.
-fn shelves_by_kind(state: &State<'_>, frame: Frame, rows: Rect) -> Vec<Shelf> {
-    let [producers, consumers] = sides(state);
-    let content = frame.content();
-    let total = producers.len() + consumers.len();
-    let is_crowded = extent(total, MIN_WIDTH, GAP) > content.w;
-    let count_width = |side: &[Client]| if is_crowded && side.len() > 1 { COUNT_WIDTH } else { 0.0 };
-    let width = content.w - count_width(&producers) - count_width(&consumers);
-    let shown = (((width + GAP) / (MIN_WIDTH + GAP)) as usize).max(2).min(total);
-    let card_width = ((width + GAP) / shown.max(1) as f64 - GAP).min(MAX_WIDTH);
-    let left_count = producers.len().min((shown / 2).max(shown.saturating_sub(consumers.len())));
-    let right_count = shown - left_count;
-    let spare = width - extent(shown, card_width, GAP);
-    let mut line = content.inset((rows.x - content.x).min(spare / 2.0), 0.0);
-    line.cut_right(count_width(&consumers));
-    let shelf = |all: Vec<Client>, count: usize, area: Rect| Shelf {
-        omitted: all.len() - count,
-        clients: pick(state, all, count),
-        area,
-    };
-    vec![
-        shelf(producers, left_count, line.cut_left(extent(left_count, card_width, GAP))),
-        shelf(consumers, right_count, line.cut_right(extent(right_count, card_width, GAP))),
-    ]
+/// The clients side by side below the brokers.
+struct Shelf {
+    /// The numbers of producers and of consumers that are shown.
+    counts: [usize; 2],
+    card_width: f64,
+    form: Form,
 }
 
-/// The height that the clients need below the rows, with their gutter and their slots.
-pub(super) fn height_below(state: &State<'_>, frame: Frame, rows: Rect) -> f64 {
-    let shelves = shelves_by_kind(state, frame, rows);
+impl Shelf {
+    fn measure(state: &State<'_>, frame: Frame) -> Shelf {
+        let totals = [state.view.producers.len(), state.view.consumers.len()];
+        let total = totals[0] + totals[1];
+        // Where height is scarcest, a low card matters more than a further client.
+        let least = if frame.slots == Slots::None { LOW_WIDTH } else { MIN_WIDTH };
+        let mut width = frame.content().w - space::NORMAL;
+        if extent(total, least, GAP) > width {
+            width -= COUNT_WIDTH * totals.iter().filter(|count| **count > 1).count() as f64;
+        }
+        let shown = (((width + GAP) / (least + GAP)) as usize).max(2).min(total);
+        let card_width = ((width + GAP) / shown.max(1) as f64 - GAP).min(MAX_WIDTH);
+        let producers = totals[0].min((shown / 2).max(shown.saturating_sub(totals[1])));
+        let form = Form::Card(if card_width >= LOW_WIDTH { CardForm::TwoLines } else { CardForm::Tall(0) });
+        Shelf { counts: [producers, shown - producers], card_width, form }
+    }
+}
+
+/// The height that the clients need below the brokers, with their lane and the names of their groups.
+pub(super) fn height_below(state: &State<'_>, frame: Frame) -> f64 {
+    let Shelf { counts, form, .. } = Shelf::measure(state, frame);
     let has_groups = state.view.consumers.iter().any(|client| client.group.is_some());
     let caption = if has_groups { CAPTION } else { 0.0 };
-    let heights = shelves.iter().flat_map(Shelf::cards).map(|(_, card)| {
-        frame.spacing.gutter
-            + client::height(1, Pose::BelowRows)
-            + slot::overhang(slot::height(frame, card.w)).max(caption)
-    });
-    heights.fold(0.0, f64::max) + space::HAIR
+    if counts == [0, 0] { space::HAIR } else { frame.spacing.gutter + form.height() + caption }
 }
 
-/// Draws the clients below `rows`.
-pub(super) fn draw_below(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect) {
+/// Draws the producers below the left end of the `brokers`, and the consumers below their right end.
+pub(super) fn draw_below(state: &State<'_>, drawing: &mut Drawing<'_>, brokers: Rect, bus: f64) {
     let frame = drawing.frame;
-    let detail = Detail { lines: 1, pose: Pose::BelowRows };
-    for mut shelf in shelves_by_kind(state, frame, rows) {
-        shelf.area.y = rows.bottom() + frame.spacing.gutter;
-        shelf.area.h = client::height(detail.lines, detail.pose);
-        for (Client { id, group }, card) in shelf.cards() {
-            draw_client(state, drawing, id, card, bus(frame, rows, id), detail);
-            if let Some(group) = group {
-                let line = Rect { y: card.bottom() + space::HAIR, h: CAPTION, ..card };
-                let name = group_name(state, &mut drawing.canvas, group, line, detail.pose);
-                drawing.canvas.add_idle(id, vec![name]);
-            }
-        }
+    let Shelf { counts, card_width, form } = Shelf::measure(state, frame);
+    let content = frame.content().inset(space::TIGHT, 0.0);
+    let mut line = Rect { y: brokers.bottom() + frame.spacing.gutter, h: form.height(), ..content };
+    let sides = sides(state);
+    let count_width = |side: usize| if sides[side].len() > counts[side] { COUNT_WIDTH } else { 0.0 };
+    let widths = [0, 1].map(|side| extent(counts[side], card_width, GAP) + count_width(side));
+    line.cut_left((brokers.x - line.x).clamp(0.0, (line.w - widths[0] - widths[1] - GAP).max(0.0)));
+    let areas = [line.cut_left(widths[0]), line.cut_right(widths[1])];
+    for (side, mut area) in areas.into_iter().enumerate() {
         draw_omitted(
             &mut drawing.canvas,
-            shelf.omitted,
-            Rect { x: shelf.area.right(), w: COUNT_WIDTH, ..shelf.area },
+            sides[side].len() - counts[side],
+            area.cut_right(count_width(side)),
         );
-    }
-}
-
-/// The least height of rows that have clients beside them.
-pub(super) fn min_height_beside(state: &State<'_>, frame: Frame) -> f64 {
-    sides(state)
-        .iter()
-        .zip([producer_lines(state), USUAL_LINES])
-        .map(|(side, lines)| column_height(frame, side, side.len().min(1), lines, Pose::RightOfRows))
-        .fold(0.0, f64::max)
-}
-
-fn producer_lines(state: &State<'_>) -> usize {
-    let has_button = state.scene.machines.iter().any(|machine| machine.insight.has_send_button);
-    let lines = if state.scene.shows(Sign::Acks) { client::LINES_WITH_ACKS } else { USUAL_LINES };
-    lines + usize::from(has_button)
-}
-
-/// The space below a client beside the rows.
-fn gap_beside(frame: Frame) -> f64 {
-    if frame.slots == Slots::None {
-        GAP
-    } else {
-        slot::overhang(slot::height(frame, WIDTH_BESIDE)) + space::TIGHT
-    }
-}
-
-/// The height of any `count` of these clients, one below the other.
-fn column_height(frame: Frame, all: &[Client], count: usize, lines: usize, pose: Pose) -> f64 {
-    let groups = distinct(all.iter().filter_map(|client| client.group)).len();
-    let captions = groups.min(count) + usize::from(count < all.len());
-    count as f64 * (client::height(lines, pose) + gap_beside(frame)) + captions as f64 * CAPTION
-}
-
-/// The most lines below a producer's name. A transaction or a real client's reply takes another one.
-fn max_producer_lines(state: &State<'_>) -> usize {
-    let has_more =
-        state.view.producers.iter().any(|client| client.transaction.is_some() || client.outside.is_some());
-    producer_lines(state) + usize::from(has_more)
-}
-
-/// Draws the producers left of a row, and the consumers right of it.
-pub(super) fn draw_beside(state: &State<'_>, drawing: &mut Drawing<'_>, row: Rect) {
-    let [producers, consumers] = sides(state);
-    let bus = drawing.frame.spacing.bus;
-    let [left, right] =
-        [row.x - bus - WIDTH_BESIDE, row.right() + bus].map(|x| Rect { x, w: WIDTH_BESIDE, ..row });
-    let max_lines = max_producer_lines(state);
-    let column = Column { area: left, bus: row.x - bus / 2.0, align: 0.5, max_lines, pose: Pose::LeftOfRows };
-    draw_column(state, drawing, producers, column);
-    let bus = row.right() + bus / 2.0;
-    let column = Column { area: right, bus, align: 0.5, max_lines: USUAL_LINES, pose: Pose::RightOfRows };
-    draw_column(state, drawing, consumers, column);
-}
-
-/// Draws the producers in the upper corner right of the `rows`, and the consumers in the lower one.
-pub(super) fn draw_right(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect) {
-    let [producers, consumers] = sides(state);
-    let frame = drawing.frame;
-    let bus = rows.right() + frame.spacing.bus / 2.0;
-    let mut area = Rect { x: rows.right() + frame.spacing.bus, w: WIDTH_BESIDE, ..frame.content() };
-    let max_lines = max_producer_lines(state);
-    let heights = |pose| {
-        [(&producers, max_lines), (&consumers, USUAL_LINES)]
-            .map(|(side, lines)| column_height(frame, side, side.len(), lines, pose))
-    };
-    // A large disc never takes the place of a client or of a fact.
-    let pose =
-        if heights(Pose::Stacked).iter().sum::<f64>() <= area.h { Pose::Stacked } else { Pose::RightOfRows };
-    let [upper, lower] = heights(pose);
-    let least =
-        [&producers, &consumers].map(|side| column_height(frame, side, side.len().min(1), USUAL_LINES, pose));
-    let share = (area.h * upper / (upper + lower).max(1.0)).min(area.h - least[1]).max(least[0]);
-    let upper = area.cut_top(share);
-    draw_column(state, drawing, producers, Column { area: upper, bus, align: 0.0, max_lines, pose });
-    draw_column(state, drawing, consumers, Column { area, bus, align: 1.0, max_lines: USUAL_LINES, pose });
-}
-
-fn draw_column(state: &State<'_>, drawing: &mut Drawing<'_>, all: Vec<Client>, column: Column) {
-    let Column { area, bus, align, max_lines, pose } = column;
-    let frame = drawing.frame;
-    let height = |count, lines| column_height(frame, &all, count, lines, pose);
-    let count = (1..=all.len()).rfind(|count| height(*count, 1) <= area.h).unwrap_or(all.len().min(1));
-    let lines = (1..=max_lines).rfind(|lines| height(count, *lines) <= area.h).unwrap_or(1);
-    let mut rest =
-        Rect { y: area.y + (area.h - height(count, lines)) * align, h: height(count, lines), ..area };
-    draw_omitted(&mut drawing.canvas, all.len() - count, rest.cut_bottom(CAPTION));
-    for members in pick(state, all, count).chunk_by(|a, b| a.group == b.group) {
-        if let Some(group) = members[0].group {
-            let line = rest.cut_top(CAPTION);
-            let name = group_name(state, &mut drawing.canvas, group, line, pose);
-            drawing.canvas.add(format!("group {group}"), Layer::Body, None, vec![name]);
+        let shown = pick(state, sides[side].clone(), counts[side]);
+        for (Client { id, group }, card) in shown.into_iter().zip(area.columns(counts[side], GAP)) {
+            draw_client(state, drawing, (id, form), card, (bus, Placement::Below));
+            if let Some(group) = group {
+                let line = Rect { y: card.bottom(), h: CAPTION, ..card };
+                let name = group_name(state, &mut drawing.canvas, group, line);
+                drawing.canvas.add(format!("group {group} {id}"), Layer::Body, Some(id), vec![name]);
+            }
         }
-        for member in members {
-            let card = rest.cut_top(client::height(lines, pose));
-            rest.cut_top(gap_beside(frame));
-            draw_client(state, drawing, member.id, card, bus, Detail { lines, pose });
+    }
+}
+
+/// At most `count` of these clients, each group below its name.
+fn column(state: &State<'_>, all: &[Client], count: usize, form: Form) -> Stack<Part> {
+    let mut parts = Vec::new();
+    for members in pick(state, all.to_vec(), count).chunk_by(|a, b| a.group == b.group) {
+        parts.extend(members[0].group.map(|group| (Part::Group(group), CAPTION)));
+        parts.extend(members.iter().map(|member| (Part::Card(member.id, form), form.height())));
+    }
+    parts.extend((all.len() > count).then(|| (Part::Omitted(all.len() - count), CAPTION)));
+    Stack::new(parts, space::HAIR)
+}
+
+/// Draws the producers in the upper right corner of the scene, and the consumers in the lower one.
+pub(super) fn draw_right(state: &State<'_>, drawing: &mut Drawing<'_>, bus: f64) {
+    let sides = sides(state);
+    let frame = drawing.frame;
+    let mut area = Rect { x: bus + frame.spacing.bus / 2.0, w: TALL_WIDTH, ..frame.content() };
+    let most = sides[0].len().max(sides[1].len()).max(1);
+    // A consumer has fewer facts than a producer. A large disc never takes the place of a client or of a fact.
+    let tall = |lines: usize| [lines, lines.min(1)].map(|lines| Form::Card(CardForm::Tall(lines)));
+    let forms = [[MAX_LINES, 1].map(Form::Portrait)].into_iter().chain((1..=MAX_LINES).rev().map(tall));
+    let densities = forms.map(|forms| (most, forms)).chain((1..=most).rev().map(|count| (count, tall(0))));
+    let columns =
+        densities.map(|(count, forms)| [0, 1].map(|side| column(state, &sides[side], count, forms[side])));
+    let [upper, lower] =
+        fitting_or_last(columns, area.h, |columns| columns.iter().map(Stack::outer_height).sum());
+    let mut parts = upper.cut_from(&mut area);
+    parts.extend(lower.cut_from(&mut area.cut_bottom(lower.height())));
+    for (part, area) in parts {
+        match part {
+            Part::Group(group) => {
+                let name = group_name(state, &mut drawing.canvas, group, area);
+                drawing.canvas.add(format!("group {group}"), Layer::Body, None, vec![name]);
+            }
+            Part::Card(id, form) => draw_client(state, drawing, (id, form), area, (bus, Placement::Beside)),
+            Part::Omitted(count) => draw_omitted(&mut drawing.canvas, count, area),
         }
     }
 }
@@ -272,14 +201,37 @@ fn draw_column(state: &State<'_>, drawing: &mut Drawing<'_>, all: Vec<Client>, c
 fn draw_client(
     state: &State<'_>,
     drawing: &mut Drawing<'_>,
-    id: NodeId,
+    (id, form): (NodeId, Form),
     area: Rect,
-    bus: f64,
-    detail: Detail,
+    (bus, placement): (f64, Placement),
 ) {
-    let disc = client::draw(state, drawing, id, area, detail);
-    slot::hang(drawing, id, area, slot::height(drawing.frame, area.w));
-    drawing.grid.clients.push((id, ClientPort { disc, bus, is_below: detail.pose == Pose::BelowRows }));
+    let Drawing { canvas, grid, .. } = drawing;
+    let scene = state.scene;
+    let producer = state.view.producers.iter().find(|client| client.id == id);
+    let consumer = state.view.consumers.iter().find(|client| client.id == id);
+    let card = producer.map(|client| clients::producer(scene, canvas, client));
+    let Some(mut card) = card.or_else(|| Some(clients::consumer(scene, canvas, consumer?, None))) else {
+        return;
+    };
+    if let Some(fault) = links::fault_of(state, canvas, id) {
+        let brief = fault.texts.last().cloned().unwrap_or_default();
+        card.facts.insert(0, Fact::new(fault.whole(), fault.paint).or_brief(brief));
+    }
+    // The disc says what it is, so a number is enough where the name does not fit.
+    if card.title == canvas.name(id) && bold_width_of(&card.title, FONTS.name) + DISC_WIDTH > area.w {
+        card.title = id.number().to_string();
+    }
+    match form {
+        Form::Portrait(_) => {
+            portrait::draw(scene, canvas, card, area, portrait::areas(FONTS, area), Align::Bottom)
+        }
+        Form::Card(form) => card.draw(scene, canvas, area, form),
+    }
+    if let Some(membership) = consumer.and_then(|client| client.membership.as_ref()) {
+        canvas.mention(id, |canvas| describe::membership(canvas, membership));
+    }
+    let is_below = placement == Placement::Below;
+    grid.clients.extend(canvas.figure(id.into()).map(|disc| (id, ClientPort { disc, bus, is_below })));
 }
 
 /// Says how many clients are left out.
@@ -293,7 +245,7 @@ fn draw_omitted(canvas: &mut Canvas<'_>, count: usize, mut line: Rect) {
 }
 
 /// A group's name, which is a target where it first appears.
-fn group_name(state: &State<'_>, canvas: &mut Canvas<'_>, name: Text, line: Rect, pose: Pose) -> Shape {
+fn group_name(state: &State<'_>, canvas: &mut Canvas<'_>, name: Text, line: Rect) -> Shape {
     let mut phrase = Phrase::new([canvas.stage.count("group", name), name.to_string()], Paint::Consumer);
     if describe::coordinated(state.view, name)
         .is_some_and(|group| !["Stable", "Empty"].contains(&group.state))
@@ -306,10 +258,7 @@ fn group_name(state: &State<'_>, canvas: &mut Canvas<'_>, name: Text, line: Rect
         };
         phrase = Phrase::new(phrase.texts.iter().map(busy).chain(phrase.texts.clone()), Paint::Warning);
     }
-    let mut text = phrase.regular(line.inset(space::HAIR, 0.0));
-    if pose == Pose::Stacked {
-        text = text.moved_to(line.middle()).centred();
-    }
+    let text = phrase.regular(line.inset(space::HAIR, 0.0));
     if canvas.picture.targets.iter().all(|target| target.hit != Hit::Group(name)) {
         let area = text.text_area().unwrap_or(line).grow(space::TIGHT);
         canvas.target(Hit::Group(name), area, describe::group(canvas, state.view, name));

@@ -1,16 +1,13 @@
 //! What a screen reader says about each thing in the scene. The page also shows it as a tooltip.
 
-use super::phrase::Phrase;
 use crate::parts::canvas::Canvas;
 use crate::parts::{self, second_hand};
 use crate::state::partitions::high_watermark;
 use kraftscope_core::id::{NodeId, NodeList, Offset, Text};
 use kraftscope_core::view::{
-    BrokerView, ClusterView, ConsumerView, ControllerView, EnsembleView, GroupMemberView, GroupView, Health,
-    LogView, PartitionView, ProducerView, ReplicaRole, ReplicaView, TimerView, ZooKeeperView,
+    BrokerView, ClusterView, ControllerView, GroupMemberView, GroupView, Health, LogView, MembershipView,
+    PartitionView, ReplicaRole, ReplicaView, ZooKeeperView,
 };
-use kraftscope_core::world::words::show_timer;
-use kraftscope_core::znode::Path;
 use kraftscope_words::keys::Key;
 use kraftscope_words::{Sign, t};
 
@@ -167,28 +164,16 @@ pub(super) fn replica(canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaVi
     ])
 }
 
-pub(super) fn client(canvas: &Canvas<'_>, name: String, lines: &[Phrase], rest: &[String]) -> String {
-    let facts = join(lines.iter().map(Phrase::whole).chain(rest.iter().map(String::as_str)));
-    canvas.stage.fill("named", &[("node", name), ("label", facts)])
-}
-
-pub(super) fn producer(canvas: &Canvas<'_>, producer: &ProducerView, lines: &[Phrase]) -> String {
-    client(canvas, canvas.name(producer.id), lines, &[canvas.stage.acks(producer.acks)])
-}
-
-pub(super) fn consumer(canvas: &Canvas<'_>, consumer: &ConsumerView, lines: &[Phrase]) -> String {
-    let membership = consumer.membership.iter().map(|own| {
-        let owned: Vec<String> =
-            own.owned.iter().take(12).map(|partition| canvas.stage.words.partition(*partition)).collect();
-        let args = [
-            ("group", own.group.to_string()),
-            ("phase", named(canvas, "group.phase", own.phase)),
-            ("epoch", own.epoch.to_string()),
-            ("owned", if owned.is_empty() { text(canvas, "group.nothing", &[]) } else { owned.join(", ") }),
-        ];
-        text(canvas, "say.member", &args)
-    });
-    client(canvas, canvas.name(consumer.id), lines, &membership.collect::<Vec<_>>())
+pub(super) fn membership(canvas: &Canvas<'_>, own: &MembershipView) -> String {
+    let owned: Vec<String> =
+        own.owned.iter().take(12).map(|partition| canvas.stage.words.partition(*partition)).collect();
+    let args = [
+        ("group", own.group.to_string()),
+        ("phase", named(canvas, "group.phase", own.phase)),
+        ("epoch", own.epoch.to_string()),
+        ("owned", if owned.is_empty() { text(canvas, "group.nothing", &[]) } else { owned.join(", ") }),
+    ];
+    text(canvas, "say.member", &args)
 }
 
 /// A group as its current coordinator sees it.
@@ -239,28 +224,4 @@ fn waits_for(canvas: &Canvas<'_>, group: &GroupView) -> Option<String> {
             .or_else(|| waiting("epoch", &|member| member.epoch != Some(group.epoch))),
         _ => None,
     }
-}
-
-pub(super) fn znode(canvas: &Canvas<'_>, ensemble: &EnsembleView, path: Path, value: &str) -> String {
-    match ensemble.znode(path) {
-        _ if canvas.belief.is_some() => {
-            canvas.stage.fill("named", &[("node", path.to_string()), ("label", value.to_owned())])
-        }
-        Some(znode) => {
-            let args = [
-                ("path", path.to_string()),
-                ("holds", value.to_owned()),
-                ("version", znode.stat.version.to_string()),
-            ];
-            text(canvas, "say.znode", &args)
-        }
-        None => text(canvas, "say.znode.gone", &[("path", path.to_string())]),
-    }
-}
-
-pub(super) fn timer(canvas: &Canvas<'_>, timer: &TimerView) -> String {
-    canvas.stage.fill(
-        "cluster.timer",
-        &[("name", show_timer(timer.timer)), ("node", canvas.stage.words.node(timer.node))],
-    )
 }

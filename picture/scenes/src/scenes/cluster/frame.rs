@@ -98,11 +98,6 @@ impl Frame {
     /// The number of text sizes.
     pub(super) const SIZES: usize = TEXT_SIZES.len();
 
-    /// The frames of a stage, from the largest text to the smallest.
-    pub(super) fn all(stage: &Stage<'_>, slots: Slots, wants_legend: bool) -> [Frame; Frame::SIZES] {
-        std::array::from_fn(|size| Frame::of(stage, size, slots, wants_legend))
-    }
-
     /// The frame with the text size of this index.
     pub(super) fn of(stage: &Stage<'_>, size: usize, slots: Slots, wants_legend: bool) -> Frame {
         let width = stage.room.0.max(1.0);

@@ -1,20 +1,17 @@
 //! The tracks among tiles.
 //!
-//! A message about a partition runs in the gutter above that row, and any other in the lane below the control plane.
-//! A client reaches both over a vertical bus. Each of these has one track for requests and one for responses.
-//! In a spacious layout, a request and its response use one wire in turn.
+//! A message about a partition runs in the gutter above the open row, which a client reaches over a vertical bus. Each of
+//! these has one track for requests and one for responses. Any other message uses the lane below the ring.
 
-use super::curves;
 use super::frame::Frame;
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::stranded;
 use crate::parts::tracks::{Delivery, Route, SIGN, Shipment, Tracks, Way};
 use crate::picture::layout::space;
 use crate::picture::place::{Place, Replica};
 use crate::script::{Load, Track, Trip};
-use kraftscope_core::id::{NodeId, NodeKind, Offset};
-use std::ops::Range;
+use kraftscope_core::id::{NodeId, Offset};
 
 /// The least height of the lane.
 pub(super) const LANE: f64 = 30.0;
@@ -25,13 +22,6 @@ const PORT_GAP: f64 = SIGN + space::TIGHT;
 
 /// The greatest distance from a client at which a record starts or stops.
 const MAX_STOP: f64 = 17.0;
-
-/// Where a wire leaves the top of a broker's figure for the right and for the left, as fractions of its width. The
-/// crown is between them.
-const SHOULDERS: [f64; 2] = [0.84, 0.16];
-/// The heights of a faulty link above a neighbour's figure, and above one that is farther away.
-const NEAR_LINK: f64 = 19.0;
-const FAR_LINK: f64 = 30.0;
 
 /// How a client is connected.
 #[derive(Clone, Copy, Debug)]
@@ -59,13 +49,9 @@ impl ClientPort {
 #[derive(Clone, Debug)]
 pub(super) struct Grid {
     frame: Frame,
-    /// The bottom edge of the control plane, if there is a lane below it.
-    pub(super) lane_top: Option<f64>,
-    /// The ends of the straight part of the control plane's bottom edge.
-    pub(super) band: Range<f64>,
-    /// The active controller.
-    pub(super) active: Option<NodeId>,
-    /// The ports of servers and brokers on the lane. A broker's is at its session ring.
+    /// The corners from the ring to the lane, if there is one.
+    pub(super) trunk: Vec<Point>,
+    /// The ports of the tiles on the lane, which are at their session rings.
     pub(super) ports: Vec<(NodeId, Point)>,
     /// The ports of the replicas that show their records.
     pub(super) replicas: Vec<(Replica, Point)>,
@@ -87,16 +73,12 @@ impl Junction {
     }
 }
 
-fn find<K: PartialEq, V: Copy>(entries: &[(K, V)], key: K) -> Option<V> {
+pub(super) fn find<K: PartialEq, V: Copy>(entries: &[(K, V)], key: K) -> Option<V> {
     entries.iter().find(|entry| entry.0 == key).map(|entry| entry.1)
 }
 
 const fn response_to(trip: Trip) -> Trip {
     Trip { from: trip.to, to: trip.from, track: Track::Response }
-}
-
-fn is_broker(place: Place) -> bool {
-    place.node().is_some_and(|node| node.kind() == NodeKind::Broker)
 }
 
 /// How far the track is beside the one for requests.
@@ -113,37 +95,12 @@ impl Grid {
         });
         Grid {
             frame,
-            lane_top: None,
-            band: 0.0..0.0,
-            active: None,
+            trunk: Vec::new(),
             ports: Vec::new(),
             replicas: Vec::new(),
             clients: Vec::new(),
             loads: loads.chain(stranded::loads(scene.view)).collect(),
         }
-    }
-
-    /// Heartbeats end at a broker's ring, and the other track at the side of its figure that faces `other`.
-    fn on_lane(&self, canvas: &Canvas<'_>, node: NodeId, other: Place, track: Track) -> Option<Junction> {
-        let port = find(&self.ports, node)?;
-        let y = self.lane_top? + space::NORMAL;
-        if track == Track::Request {
-            return Some(Junction { port, y });
-        }
-        let y = y + space::NORMAL;
-        if node.kind() != NodeKind::Broker {
-            return Some(Junction { port, y });
-        }
-        let figure = canvas.figure(node.into())?;
-        let peer = canvas.figure(other.node().map_or(other, Place::Node));
-        let distance = peer.map_or(0.0, |peer| peer.x - figure.x);
-        let port = figure.at(SHOULDERS[usize::from(distance < 0.0)], 0.0);
-        if track == Track::Response {
-            return Some(Junction { port, y });
-        }
-        // A link to a peer or a client stays below the heartbeats, which it does not affect.
-        let is_far = !is_broker(other) || distance.abs() > 1.5 * canvas.own(node)?.area.w;
-        Some(Junction { port, y: y.max(port.y - if is_far { FAR_LINK } else { NEAR_LINK }) })
     }
 
     /// The junction of a port on a top edge with the gutter above it.
@@ -176,44 +133,43 @@ impl Grid {
 
     /// The corners from one end of a trip to the horizontal track that it shares with the `other` end.
     fn half(&self, canvas: &Canvas<'_>, end: Place, other: Place, trip: Trip) -> Option<Vec<Point>> {
-        let track = trip.track;
-        let on_lane =
-            |place: Place| self.on_lane(canvas, place.node()?, if place == end { other } else { end }, track);
-        let is_client = |place: Place| place.node().is_some_and(|node| node.is_client());
-        let to_band = || {
-            let Junction { port, y } = on_lane(other)?;
-            let x = port.x.max(self.band.start).min(self.band.end);
-            Some(Junction { port: Point::new(x, self.lane_top?), y })
-        };
-        let junction = match (end, other) {
+        let is_client = other.node().is_some_and(|node| node.is_client());
+        match (end, other) {
             (Place::Node(client), Place::Replica(replica)) if client.is_client() => {
-                return self.via_bus(client, self.on_gutter(canvas, replica, trip)?.y, track);
+                self.via_bus(client, self.on_gutter(canvas, replica, trip)?.y, trip.track)
             }
-            (Place::Replica(replica), _) if is_client(other) || other.partition().is_some() => {
-                self.on_gutter(canvas, replica, trip)
+            (Place::Replica(replica), _) if is_client || other.partition().is_some() => {
+                self.on_gutter(canvas, replica, trip).map(Junction::points)
             }
-            (Place::Controllers, _) => self.active.map_or_else(to_band, |active| on_lane(active.into())),
-            (Place::ZooKeeper, _) => to_band(),
-            // The scene does not say which server a broker's ZooKeeper session is with.
-            (Place::Node(node), _)
-                if node.kind() == NodeKind::ZooKeeper && other.parent() != end.parent() =>
-            {
-                to_band()
+            _ => {
+                let y = self.trunk.last()?.y;
+                canvas.resolve(end, |place| match place {
+                    Place::Controllers | Place::ZooKeeper => Some(self.trunk.clone()),
+                    _ => Some(Junction { port: find(&self.ports, place.node()?)?, y }.points()),
+                })
             }
-            _ => on_lane(end),
-        };
-        junction.map(Junction::points)
+        }
     }
 
-    /// The corners of a trip, of which there are at least four.
-    fn corners(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Vec<Point>> {
-        if trip.from.node() == trip.to.node() {
+    fn path(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Curve> {
+        let mut points = self.half(canvas, trip.from, trip.to, trip)?;
+        let other = self.half(canvas, trip.to, trip.from, trip)?;
+        if points[0] == other[0] {
             return None;
         }
-        let mut points = self.half(canvas, trip.from, trip.to, trip)?;
-        points.extend(self.half(canvas, trip.to, trip.from, trip)?.into_iter().rev());
-        Some(points)
+        points.extend(other.into_iter().rev());
+        Some(Curve::bends(&points))
     }
+}
+
+/// The route along a path, on which a token keeps clear of both ends.
+pub(super) fn along(path: Curve) -> Route {
+    let margin = |path: Curve| {
+        let (start, next) = path.legs().next().unwrap_or_default();
+        let skipped = if matches!(path, Curve::Smooth(_)) { SIGN } else { start.distance(next).min(SIGN) };
+        (skipped / path.length().max(1.0)).min(0.5)
+    };
+    Route { path, entry: margin(path), exit: 1.0 - margin(path.reversed()) }
 }
 
 impl Tracks for Grid {
@@ -222,12 +178,11 @@ impl Tracks for Grid {
         if find(&self.loads, response_to(trip)).is_some() {
             return None;
         }
-        Some(curves::route(curves::through(&self.corners(canvas, trip)?)))
+        self.path(canvas, trip).map(along)
     }
 
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
-        let Route { path: wire, entry, exit } =
-            curves::route(curves::through(&self.corners(canvas, shipment.trip)?));
+        let Route { path: wire, entry, exit } = along(self.path(canvas, shipment.trip)?);
         // Outside a log, a record stops on the wire, so that it covers no text.
         let stop = MAX_STOP / wire.length().max(1.0);
         let part = (

@@ -119,7 +119,7 @@ impl Entry {
                 let shelf = Rect::around(at, RECORD + space::TIGHT, SQUARE);
                 vec![parts::ground::outside_isr(Shape::rect(shelf, space::TIGHT, Paint::None))]
             }
-            Entry::Earlier => parts::ellipsis(at),
+            Entry::Earlier => parts::strip::ellipsis(at),
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],
             Entry::Epoch(colour) => {
                 vec![cell(colour), super::log::epoch_corner(Rect::around(at, RECORD, RECORD))]

@@ -13,7 +13,7 @@ use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::{Track, Trip};
 use crate::state::servers;
-use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{Health, LinkView};
 
 const WIRE_WIDTH: f64 = 2.0;
@@ -63,20 +63,22 @@ fn heartbeat(broker: NodeId) -> Trip {
 
 pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     // Only the keeper of the sessions knows who sends heartbeats.
-    if state.scene.belief.is_none_or(|belief| belief.has_sessions) && has_session_keeper(state, drawing) {
+    if state.scene.belief.is_none_or(|belief| belief.has_sessions) && has_session_keeper(state) {
         draw_heartbeat_wires(state, drawing);
     }
     if state.view.links.is_empty() {
         return;
     }
-    let Drawing { canvas, grid, .. } = drawing;
+    let canvas = &mut drawing.canvas;
     let brokers = state.view.brokers.iter().map(|broker| broker.id);
     let silenced: Vec<NodeId> = brokers.filter(|broker| state.is_cut_from_control(*broker)).collect();
     // The tear of a split network says the same as these gaps.
     if state.sides.is_none() {
         for &broker in &silenced {
             let route = canvas.route(heartbeat(broker));
-            if let Some((server, route)) = grid.active.or(state.servers().next()).zip(route) {
+            if let Some((server, route)) =
+                servers::active_controller(state.view).or(state.servers().next()).zip(route)
+            {
                 // Nearer to the controller, the wires of all brokers are close together.
                 draw_fault(canvas, [broker, server], route.path, route.entry.max(SIGN_PLACE), true);
             }
@@ -96,19 +98,12 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     }
     for (a, b) in pairs {
         let ends = [a, b];
-        let has_broker = ends.iter().any(|end| end.kind() == NodeKind::Broker);
-        // Only a link that carries heartbeats is drawn on their wire.
-        let track = match state.servers().find(|server| ends.contains(server)) {
-            None => Track::Link,
-            Some(server) if has_broker && grid.active == Some(server) => Track::Request,
-            Some(_) => Track::Response,
-        };
         let [from, to] = if b.is_client() { [b, a] } else { ends };
-        if let Some(Route { path, .. }) = canvas.route(Trip { from: from.into(), to: to.into(), track }) {
+        if let Some(Route { path, .. }) =
+            canvas.route(Trip { from: from.into(), to: to.into(), track: Track::Link })
+        {
             let sign = match path {
                 Curve::Bends(_) => path.legs().last().map_or(0.5, |(corner, _)| path.nearest(corner)),
-                // Halfway between two brokers, the sign would be above a third.
-                Curve::Smooth(_) if track == Track::Link => 1.0 - SIGN_PLACE,
                 Curve::Smooth(_) => 0.5,
             };
             draw_fault(canvas, ends, path, sign, state.is_cut(a, b));
@@ -136,17 +131,18 @@ fn draw_fault(canvas: &mut Canvas<'_>, [a, b]: [NodeId; 2], path: Curve, along: 
 }
 
 /// Whether an active controller or ZooKeeper answers heartbeats. Otherwise a wire would pair a broker with any server.
-fn has_session_keeper(state: &State<'_>, drawing: &Drawing<'_>) -> bool {
-    drawing.grid.active.is_some() || servers::has_majority(state.view)
+fn has_session_keeper(state: &State<'_>) -> bool {
+    servers::active_controller(state.view).is_some() || servers::has_majority(state.view)
 }
 
 /// A wire from each broker's ring to the keeper of its session. A crashed broker's wire lasts as long as the session.
 fn draw_heartbeat_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
-    let Drawing { canvas, grid, .. } = drawing;
+    let canvas = &mut drawing.canvas;
     for broker in &state.view.brokers {
         let is_up = broker.health == Health::Up;
         let lacks_session = broker.fenced && (!is_up || state.view.ensemble.is_some());
-        let is_torn = grid.active.is_some_and(|active| state.is_torn(active, broker.id));
+        let is_torn =
+            servers::active_controller(state.view).is_some_and(|active| state.is_torn(active, broker.id));
         if !lacks_session
             && !is_torn
             && let Some(Route { path, .. }) = canvas.route(heartbeat(broker.id))

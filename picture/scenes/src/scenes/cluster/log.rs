@@ -6,15 +6,15 @@ use super::phrase::Phrase;
 use super::state::{Row, State};
 use super::{Drawing, SMALL};
 use crate::geometry::{Curve, Rect};
+use crate::parts;
 use crate::parts::canvas::{Canvas, Cell};
-use crate::parts::columns::{self, Columns};
 use crate::parts::landmarks::Landmark;
-use crate::parts::{self, second_hand};
+use crate::parts::strip::{self, Strip};
 use crate::picture::layout::{space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
 use crate::state::partitions::{crowned, framed, high_watermark};
-use crate::text::{bold_width_of, fit_number, width_of};
+use crate::text::{bold_width_of, width_of};
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
 use kraftscope_words::Sign;
@@ -32,33 +32,26 @@ pub(super) const RULER: f64 = 20.0;
 /// A greater offset shows only its last digits.
 const MAX_WHOLE_OFFSET: u64 = 999_999;
 
-/// How the width of a log is divided into records.
-struct Division {
-    count: u64,
-    record_width: f64,
+/// The number of records in a log of this width that show their offsets, and the width that they take.
+fn numbered_count(end: u64, width: f64) -> (u64, f64) {
+    let text_width = bold_width_of(&end.min(MAX_WHOLE_OFFSET).to_string(), SMALL);
+    let record_width = (text_width + space::NORMAL).max(MIN_RECORD_WIDTH).round();
+    let count = fitting(width, record_width);
+    (count, count as f64 * (record_width + RECORD_GAP))
 }
 
-impl Division {
-    fn numbered(end: u64, width: f64) -> Division {
-        let text_width = bold_width_of(&end.min(MAX_WHOLE_OFFSET).to_string(), SMALL);
-        let record_width = (text_width + space::NORMAL).max(MIN_RECORD_WIDTH).round();
-        Division { count: fitting(width, record_width), record_width }
-    }
-
-    fn named(row: &PartitionView, width: f64) -> Division {
-        let is_long = |cell: &CellView| {
-            cell.marker.is_some()
-                || cell.transaction.is_some()
-                || cell.tombstone
-                || width_of(cell.value.as_str(), SMALL) > NAMED_WIDTH
-        };
-        let width = width + RECORD_GAP;
-        let count = if row.shown().is_some_and(|copy| copy.log.cells.iter().any(is_long)) {
-            fitting(width, LONG_NAMED_WIDTH).max(MIN_NAMED_COUNT - 1)
-        } else {
-            fitting(width, NAMED_WIDTH).max(MIN_NAMED_COUNT)
-        };
-        Division { count, record_width: width / count as f64 - RECORD_GAP }
+/// The number of records with their names, which fill the width.
+fn named_count(row: &PartitionView, width: f64) -> u64 {
+    let is_long = |cell: &CellView| {
+        cell.marker.is_some()
+            || cell.transaction.is_some()
+            || cell.tombstone
+            || width_of(cell.value.as_str(), SMALL) > NAMED_WIDTH
+    };
+    if row.shown().is_some_and(|copy| copy.log.cells.iter().any(is_long)) {
+        fitting(width, LONG_NAMED_WIDTH).max(MIN_NAMED_COUNT - 1)
+    } else {
+        fitting(width, NAMED_WIDTH).max(MIN_NAMED_COUNT)
     }
 }
 
@@ -74,19 +67,21 @@ struct Window<'v> {
     /// The least start and the greatest end of its logs.
     start: u64,
     end: u64,
-    columns: Columns,
+    strip: Strip,
     /// The newest record of a backlog that will replace all records in view. It lands in the last column.
     arriving: Option<Offset>,
-    record_width: f64,
 }
 
 impl<'v> Window<'v> {
-    fn of(state: &State<'v>, row: &Row<'v>, broker: NodeId, width: f64, frame: Frame) -> Window<'v> {
+    fn of(state: &State<'v>, row: &Row<'v>, broker: NodeId, log: Rect, frame: Frame) -> Window<'v> {
         let framed = framed(state.scene.framing, row.view);
         let end = framed.copies.iter().map(|copy| copy.log.end.0).max().unwrap_or(0);
         let start = framed.copies.iter().map(|copy| copy.log.start.0).min().unwrap_or(0);
-        let Division { count, record_width } =
-            if frame.is_spacious { Division::named(framed, width) } else { Division::numbered(end, width) };
+        let (count, width) = if frame.is_spacious {
+            (named_count(framed, log.w + RECORD_GAP), log.w + RECORD_GAP)
+        } else {
+            numbered_count(end, log.w)
+        };
         let leader_end = match framed.shown() {
             Some(leader) if state.scene.belief.is_none() => leader.log.end.0,
             _ => end,
@@ -106,13 +101,8 @@ impl<'v> Window<'v> {
             arriving = Some(Offset(end.min(first + count) - 1));
             first = (own_end + 1).saturating_sub(count).max(start);
         }
-        let columns = Columns::new(first, count).with_pin(state.scene, row.view.partition);
-        Window { framed, start, end, columns, arriving, record_width }
-    }
-
-    fn cell(&self, log: Rect, offset: Offset) -> Rect {
-        let x = log.x + self.columns.index(offset) as f64 * (self.record_width + RECORD_GAP);
-        Rect { x: x - self.columns.outdent(offset), w: self.record_width, ..log }
+        let strip = Strip::new(first, count, Rect { w: width, ..log }, RECORD_GAP);
+        Window { framed, start, end, strip: strip.with_pin(state.scene, row.view.partition), arriving }
     }
 
     /// What a log says if none of its records is in the window.
@@ -122,14 +112,14 @@ impl<'v> Window<'v> {
         let own_end = copy.log.end.max(framed.unwrap_or(copy).log.end).0;
         // A log must not claim to be behind the record that is travelling to the leader.
         let is_behind =
-            own_end <= self.columns.first && row.view.copies.iter().any(|other| other.log.end > copy.log.end);
+            own_end <= self.strip.first && row.view.copies.iter().any(|other| other.log.end > copy.log.end);
         let distance =
             self.framed.shown().map_or(0, |leader| leader.log.end.0.saturating_sub(copy.log.end.0));
-        if is_behind && self.columns.first > 0 && distance > 0 {
+        if is_behind && self.strip.first > 0 && distance > 0 {
             let texts = [canvas.stage.count("row.behind", distance), canvas.stage.text("row.behind.short")];
             return Some(Phrase::new(texts, if copy.in_isr { Paint::Warning } else { Paint::Bad }));
         }
-        let is_empty = own_end + self.columns.first == 0 || self.end == self.start;
+        let is_empty = own_end + self.strip.first == 0 || self.end == self.start;
         is_empty.then(|| Phrase::new([canvas.stage.text("row.empty")], Paint::Quiet))
     }
 }
@@ -146,53 +136,38 @@ pub(super) fn draw(
     let Drawing { canvas, legend, frame, .. } = drawing;
     let broker = copy.broker;
     let replica = Replica { partition: row.view.partition, broker };
-    let window = Window::of(state, row, broker, log.w, *frame);
+    let window = Window::of(state, row, broker, log, *frame);
+    let strip = window.strip;
+    strip.draw(state.scene, canvas, (row.view, copy), log);
     let mut has_removed = false;
     let mut previous_epoch = None;
-    for offset in window.columns.offsets() {
-        let area = window.cell(log, offset);
-        canvas.cells.push(Cell { replica, offset, area });
+    for offset in strip.offsets() {
+        let is_removed = canvas.removed.contains(&(replica, offset));
+        has_removed |= is_removed;
         if let Some(y) = ruler_top
-            && (offset < copy.log.end || canvas.removed.contains(&(replica, offset)))
+            && (offset < copy.log.end || is_removed)
         {
-            draw_offset(canvas, Cell { replica, offset, area: Rect { y, h: RULER, ..area } });
+            let area = strip.cell(offset, Rect { y: y + 1.0, h: RULER, ..log });
+            strip::draw_offset(canvas, replica.into(), offset, area.inset(space::HAIR, 0.0));
         }
-        if canvas.removed.contains(&(replica, offset)) {
-            has_removed = true;
-        } else if let Some((cell, look)) = columns::record(state.scene, row.view, copy, offset) {
-            let colour = parts::epoch_paint(canvas, cell.epoch.0);
-            legend.note_record(cell, colour);
-            if look.diverged {
-                legend.note(Entry::Diverged(colour));
-            }
-            parts::stored(canvas, replica.partition, broker, area, cell, look);
-            if state.scene.shows(Sign::Epochs)
-                && previous_epoch.replace(cell.epoch).is_some_and(|epoch| epoch != cell.epoch)
-            {
-                let key = format!("epoch start {} {offset}", Place::from(replica));
-                canvas.add(key, Layer::Note, Some(broker), vec![epoch_corner(area)]);
-            }
-        } else if state.scene.is_peer(broker) && offset.0 <= copy.log.end.0.max(window.columns.first) {
-            second_hand::unknown_records(canvas, replica, area);
+        let Some((cell, look)) = strip::record(state.scene, row.view, copy, offset) else { continue };
+        let colour = parts::epoch_paint(canvas, cell.epoch.0);
+        legend.note_record(cell, colour);
+        if look.diverged {
+            legend.note(Entry::Diverged(colour));
+        }
+        let starts_epoch = previous_epoch.replace(cell.epoch).is_some_and(|epoch| epoch != cell.epoch);
+        if starts_epoch && !is_removed && state.scene.shows(Sign::Epochs) {
+            let key = format!("epoch start {} {offset}", Place::from(replica));
+            canvas.add(key, Layer::Note, Some(broker), vec![epoch_corner(strip.cell(offset, log))]);
         }
     }
-    window.columns.mark_start(canvas, replica, &copy.log);
-    // A large log whose records are all out of view would otherwise look empty.
-    let has_dots = frame.is_spacious || window.columns.first < copy.log.end.0;
-    let first = window.cell(log, Offset(window.columns.first));
-    if has_dots
-        && window.columns.skips_before(copy.log.end)
-        && copy.log.start.0 < window.columns.first.min(copy.log.end.0)
-    {
+    if strip.skips(&(copy.log.log_start()..copy.log.end)) {
         legend.note(Entry::Earlier);
-        parts::earlier_records(canvas, replica, first);
     }
-    let last = Offset(window.columns.end - 1);
+    let first = strip.cell(Offset(strip.first), log);
     if let Some(offset) = window.arriving {
-        canvas.cells.push(Cell { replica, offset, area: window.cell(log, last) });
-    }
-    if copy.log.end > last.next() {
-        parts::later_records(canvas, replica, window.cell(log, last));
+        canvas.cells.push(Cell { replica, offset, area: strip.cell(Offset(strip.end - 1), log) });
     }
     if !has_removed
         && !state.scene.is_peer(broker)
@@ -205,10 +180,10 @@ pub(super) fn draw(
         canvas.attribute(replica);
     }
     let hw = high_watermark(row.view);
-    let is_in_window = window.end > 0 && (window.columns.shows(hw) || hw.0 == window.columns.end);
+    let is_in_window = window.end > 0 && (strip.shows(hw) || hw.0 == strip.end);
     if state.scene.shows(Sign::HighWatermark) && is_in_window && has_watermark(row, copy) {
         legend.note(Entry::Watermark);
-        let next = window.cell(log, hw).grow(RECORD_GAP / 2.0);
+        let next = strip.cell(hw, log).grow(RECORD_GAP / 2.0);
         let top = next.at(0.0, 0.0);
         let bottom = ruler_top.map_or(next.bottom(), |y| y + RULER - space::TIGHT);
         let line = Shape::curve(Curve::line(top, top.by(0.0, bottom - top.y)), Paint::Ink, stroke::MEDIUM);
@@ -225,17 +200,4 @@ pub(super) fn epoch_corner(record: Rect) -> Shape {
 /// Whether this replica sets the partition's high watermark.
 pub(super) fn has_watermark(row: &Row<'_>, copy: &ReplicaView) -> bool {
     crowned(row.view) == Some(copy.broker) && copy.log.hw.is_some()
-}
-
-fn draw_offset(canvas: &mut Canvas<'_>, Cell { replica, offset, area }: Cell) {
-    let number = fit_number(&offset.to_string(), area.w - space::TIGHT, SMALL);
-    let centre = area.middle().by(0.0, 1.0);
-    let text = Shape::text(centre, number, SMALL, Paint::Quiet).centred();
-    canvas.add(
-        format!("offset {} {offset}", Place::from(replica)),
-        Layer::Note,
-        Some(replica.broker),
-        vec![text],
-    );
-    canvas.omit();
 }

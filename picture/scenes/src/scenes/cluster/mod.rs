@@ -1,17 +1,14 @@
 //! The Cluster scene of several partitions: the control plane, every broker with its replicas, and the clients.
 //!
 //! It draws brokers as `rows`, with a column of shelves for each partition. If those do not fit, `tiles` draws each broker
-//! as a tile with one square per replica, below the band of the `control` plane, and `grid` routes its messages. A
+//! as a tile with one square per replica, below the ring of the control plane, and `grid` routes its messages. A
 //! cluster with one partition is drawn as that partition's close-up instead: see [`only_partition`].
 //!
 //! A replica has its own `slot` for labels if there is space, and otherwise uses its broker's. A process that is too
 //! small for a slot is named in the footer.
 
 mod broker;
-mod client;
 mod clients;
-mod control;
-mod curves;
 pub(crate) mod describe;
 mod frame;
 mod grid;
@@ -23,7 +20,6 @@ mod rack;
 mod replica;
 mod row;
 mod rows;
-mod server;
 mod sites;
 mod slot;
 mod spacious;
@@ -38,10 +34,10 @@ pub(crate) mod traffic;
 use crate::Stage;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Anchor, Canvas, Scene};
-use crate::parts::{split, tier};
+use crate::parts::tier;
+use crate::picture::Picture;
 use crate::picture::layout::{Fonts, Viewport};
 use crate::picture::place::Place;
-use crate::picture::{Hit, Picture};
 use frame::Frame;
 use grid::Grid;
 use kraftscope_core::beats::Subject;
@@ -113,18 +109,7 @@ impl<'a> Drawing<'a> {
         self.canvas.anchors.push(Anchor { place: place.into(), area });
     }
 
-    /// The same for something that the user can act on.
-    fn target(&mut self, place: impl Into<Place>, hit: Hit, area: Rect, description: String) {
-        self.anchor(place, area);
-        self.canvas.target(hit, area, description);
-    }
-
     fn finish(mut self, state: State<'_>) -> Canvas<'a> {
-        if let Some(sides) = &state.sides
-            && !split::is_drawn(&self.canvas)
-        {
-            tear::draw_around(&mut self, &sides.smaller);
-        }
         links::draw(&state, &mut self);
         if let Some((key, paint)) = tier::problem(state.view) {
             self.legend.note(Entry::Icon(tier::CLOUD, paint, key));

@@ -28,12 +28,6 @@ impl Phrase {
         )
     }
 
-    /// A server's name beside its figure, which has its number too.
-    pub(super) fn server(name: String, paint: Paint) -> Phrase {
-        let kind = name.trim_end_matches(char::is_numeric).trim_end().to_owned();
-        Phrase::new([name, kind], paint).optional()
-    }
-
     /// The same, but left out where no wording fits.
     pub(super) fn optional(mut self) -> Phrase {
         self.texts.push(String::new());

@@ -1,24 +1,22 @@
 //! A partition's name and status, and the one open row of replicas below the tiles.
 
 use super::frame::Frame;
-use super::phrase::{Phrase, advance, align_right};
+use super::phrase::{Phrase, advance};
 use super::state::{Row, State};
-use super::{Drawing, FONTS, LINE, NAME, SMALL, describe, replica, slot};
+use super::{Drawing, FONTS, LINE, NAME, SMALL, describe};
 use crate::controls::CARET_WIDTH;
-use crate::geometry::{Curve, Rect};
+use crate::geometry::Rect;
 use crate::parts::canvas::{Anchor, Canvas};
 use crate::parts::slots::Align;
-use crate::picture::layout::{space, stroke};
+use crate::picture::layout::space;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::text::{bold_width_of, fit_partition};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::view::ReplicaView;
 use kraftscope_words::Sign;
 
-/// The usual width of a row's name and status, and the space before them.
-pub(super) const NAME_WIDTH: f64 = 150.0;
+/// The space before a row's name.
 pub(super) const NAME_PADDING: f64 = space::TIGHT;
-/// The height of the line with the name and the status, on a phone.
+/// The height of the line with the name and the status.
 const TITLE: f64 = 22.0;
 /// The share of that line that the name may take.
 const NAME_SHARE: f64 = 0.55;
@@ -26,32 +24,7 @@ const REPLICA: f64 = 36.0;
 
 /// The height of the open row without its slots.
 pub(super) fn height(frame: Frame) -> f64 {
-    REPLICA + frame.spacing.gutter + if frame.is_narrow { TITLE } else { 0.0 }
-}
-
-/// The widths within a row.
-#[derive(Debug)]
-pub(super) struct Columns {
-    /// On a phone, the name is above the row and takes no width.
-    pub(super) name_width: f64,
-    pub(super) brokers: Vec<(NodeId, Rect)>,
-    /// The end of a replica that names its broker, where no header does.
-    pub(super) host_width: f64,
-}
-
-impl Columns {
-    /// The replicas of a row with their areas on this line.
-    fn replicas<'v>(&self, row: &Row<'v>, line: Rect) -> impl Iterator<Item = (&'v ReplicaView, Rect)> {
-        self.brokers.iter().filter_map(move |(broker, column)| {
-            let copy = row.view.copies.iter().find(|copy| copy.broker == *broker)?;
-            Some((copy, Rect { y: line.y, h: line.h, ..*column }))
-        })
-    }
-}
-
-/// A replica with its share of the gaps on both sides, which its labels may use.
-fn with_gaps(frame: Frame, card: Rect) -> Rect {
-    card.inset((space::HAIR - frame.spacing.column_gap) / 2.0, 0.0)
+    REPLICA + frame.spacing.gutter + TITLE
 }
 
 /// How a partition is, in words.
@@ -91,27 +64,24 @@ pub(super) fn anchor(canvas: &mut Canvas<'_>, row: &Row<'_>, name: &Shape) {
     canvas.anchors.extend(name.text_area().map(|area| Anchor { place: row.place(), area }));
 }
 
-/// A row with records, and a slot of this height below each replica.
-pub(super) fn open(
-    state: &State<'_>,
-    drawing: &mut Drawing<'_>,
-    row: &Row<'_>,
-    columns: &Columns,
-    mut area: Rect,
-    slot: Option<f64>,
-) {
-    let title = area.cut_top(if drawing.frame.is_narrow { TITLE } else { 0.0 }).cut_bottom(LINE);
+/// Draws the title of the open row, and returns the line of its replicas.
+pub(super) fn open(drawing: &mut Drawing<'_>, row: &Row<'_>, mut area: Rect) -> Rect {
+    let title = area.cut_top(TITLE).cut_bottom(LINE);
+    // The target grows into the gutter below, because a replica can be directly above.
+    let target = title.grow(space::HAIR);
+    add_target(drawing, row, Rect { h: drawing.canvas.picture.touchable(target).h, ..target });
+    let canvas = &mut drawing.canvas;
+    let mut line = title.inset(NAME_PADDING, 0.0);
+    let name = name(canvas, row, Rect { w: line.w * NAME_SHARE, ..line });
+    advance(&mut line, &name, space::LOOSE);
+    anchor(canvas, row, &name);
+    canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
+    canvas.attribute(row.place());
+    // A partition's labels are news about its status, so they take its place.
+    canvas.reserve_slot(row.place(), Rect::around(line.middle(), line.w, FONTS.label_height(1)), Align::Left);
+    canvas.add_idle(row.place(), vec![status(canvas, row).bold(line)]);
     area.cut_top(drawing.frame.spacing.gutter);
-    let line = area.cut_top(REPLICA);
-    if drawing.frame.is_narrow {
-        title_above(drawing, row, title);
-    } else {
-        title_beside(drawing, row, Rect { w: columns.name_width - space::NORMAL, ..line });
-    }
-    for (copy, card) in columns.replicas(row, line) {
-        let replica = replica::open(state, drawing, row, copy, card, columns.host_width);
-        slot::hang(drawing, replica, with_gaps(drawing.frame, card), slot);
-    }
+    area.cut_top(REPLICA)
 }
 
 /// The minimum ISR of a cluster's only partition. With more rows, it would be repeated in each.
@@ -128,43 +98,4 @@ pub(super) fn after(text: &Shape, phrase: &Phrase, line: Rect) -> Shape {
     let before = text.text_area().unwrap_or(line);
     let x = before.right() + space::LOOSE;
     phrase.regular(Rect { x, w: line.right() - CARET_WIDTH - x, ..before })
-}
-
-fn title_beside(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect) {
-    let mut lines = Rect::around(area.middle(), area.w, 2.0 * LINE);
-    add_target(drawing, row, lines.grow(space::HAIR));
-    lines.cut_right(space::TIGHT);
-    let canvas = &mut drawing.canvas;
-    let first = lines.cut_top(LINE);
-    let name = align_right(name(canvas, row, first), first);
-    anchor(canvas, row, &name);
-    canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
-    canvas.attribute(row.place());
-    lines.cut_top(space::HAIR);
-    status_slot(canvas, row, lines, Align::Right);
-}
-
-fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect) {
-    // The target grows into the gutter below, because a replica can be directly above.
-    let target = area.grow(space::HAIR);
-    add_target(drawing, row, Rect { h: drawing.canvas.picture.touchable(target).h, ..target });
-    let canvas = &mut drawing.canvas;
-    let mut line = area.inset(NAME_PADDING, 0.0);
-    let name = name(canvas, row, Rect { w: line.w * NAME_SHARE, ..line });
-    advance(&mut line, &name, space::LOOSE);
-    // The title lies across the columns. A rule separates it from the row above, which is nearer than its own.
-    let rule = Shape::curve(Curve::line(area.at(0.0, 0.0), area.at(1.0, 0.0)), Paint::Line, stroke::THIN);
-    let ground = Shape::rect(area, 0.0, Paint::Paper);
-    canvas.add(format!("rule {}", row.place()), Layer::Ground, None, vec![ground, rule]);
-    anchor(canvas, row, &name);
-    canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
-    canvas.attribute(row.place());
-    status_slot(canvas, row, line, Align::Left);
-}
-
-/// A partition's labels are news about its status, so they take its place.
-fn status_slot(canvas: &mut Canvas<'_>, row: &Row<'_>, line: Rect, align: Align) {
-    canvas.reserve_slot(row.place(), Rect::around(line.middle(), line.w, FONTS.label_height(1)), align);
-    let text = status(canvas, row).bold(line);
-    canvas.add_idle(row.place(), vec![if align == Align::Right { align_right(text, line) } else { text }]);
 }

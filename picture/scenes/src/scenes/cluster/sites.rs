@@ -4,41 +4,22 @@ use super::frame::Frame;
 use super::phrase::{Phrase, advance, align_right};
 use super::rack::{self, TITLE};
 use super::state::{Row, State};
-use super::{Drawing, NAME, SMALL, describe, row};
-use crate::geometry::{Curve, Point, Rect};
+use super::{Drawing, NAME, SMALL, describe};
+use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
-use crate::parts::links::cut_sign;
 use crate::parts::sites::{names, only_here, other_rack, short};
-use crate::parts::split::{self, NARROW_SWING};
-use crate::picture::layout::{line_height, space, stroke};
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::picture::layout::{line_height, space};
+use crate::picture::{Hit, Layer, Paint};
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, ReplicaView, SiteView};
 
-/// The space between the names of the rows and the first site's columns, which has that site's bus.
-pub(super) const INDENT: f64 = space::WIDE;
 /// The height of the line with a remark, and the width of the round trips.
 pub(super) const REMARK: f64 = 19.0;
 pub(super) const TRIPS_WIDTH: f64 = 146.0;
 /// The most round trips that are listed.
 const MAX_TRIPS: usize = 3;
-
-/// The heights at which all sites have their parts.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Levels {
-    /// The control plane, which is below the sites' names.
-    pub(super) band: Rect,
-    /// The brokers, whose last line is for remarks. The round trips are at its left end.
-    pub(super) brokers: Rect,
-    pub(super) bottom: f64,
-}
-
-/// The height of the sites' names above the control plane.
-pub(super) fn title_height(state: &State<'_>) -> f64 {
-    if state.has_sites() { TITLE } else { 0.0 }
-}
 
 pub(super) fn round_trips_height(state: &State<'_>) -> f64 {
     let count = state.view.sites.len();
@@ -137,62 +118,18 @@ fn remark(state: &State<'_>, canvas: &Canvas<'_>, site: &SiteView) -> Phrase {
     Phrase { texts, paint: if site.powered { Paint::Warning } else { Paint::Bad } }
 }
 
-/// For each site, whether it is on the smaller side of a split network. `None` unless the split runs between sites.
-fn sides_of_sites(state: &State<'_>) -> Option<Vec<bool>> {
-    let sides = state.sides.as_ref()?;
-    let side = |site: &SiteView| {
-        let [is_smaller, is_larger] =
-            [&sides.smaller, &sides.larger].map(|side| site.nodes.iter().any(|node| side.contains(node)));
-        (is_smaller != is_larger).then_some(is_smaller)
-    };
-    state.view.sites.iter().map(side).collect()
-}
-
-/// Draws an area around the columns of each site. A cut between neighbours is a tear if it splits the network, and
-/// otherwise a wall.
-pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect], levels: Levels) {
+/// Draws an area around the tiles of each site.
+pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect], brokers: Rect) {
     let sites = &state.view.sites;
-    let frame = drawing.frame;
-    let top = levels.band.y - TITLE;
-    let sides = sides_of_sites(state).unwrap_or_default();
-    for (index, (site, column)) in sites.iter().zip(columns).enumerate() {
-        let mut area = Rect { y: top, h: levels.bottom - top, ..*column };
-        let mut remark = Rect { y: levels.brokers.bottom() - TITLE, h: TITLE, ..area };
-        if state.racks[index].1.is_empty() {
-            remark.y = levels.brokers.y;
-            area.h = remark.bottom() - top;
-        }
-        let mut panel = area.inset(-frame.spacing.site_padding, 0.0);
-        // It extends into the margin above the scene, so that the name has room in its round corner.
-        panel.cut_top(1.0 - frame.spacing.margin / 2.0);
-        let title = area.inset(space::HAIR, 0.0).cut_top(TITLE);
-        draw_panel(state, &mut drawing.canvas, site, panel, [title, remark], false);
-        let start = Point::new(area.right() + frame.spacing.site_gap / 2.0, top + TITLE / 2.0);
-        if sides.get(index + 1).is_some_and(|next| *next != sides[index]) {
-            let strokes =
-                split::zigzag(start, Point::new(start.x, levels.bottom), NARROW_SWING, stroke::MEDIUM);
-            // It passes behind the headings that lie across the sites.
-            split::add_tear(&mut drawing.canvas, start, Layer::Ground, strokes);
-        } else if sites.get(index + 1).is_some_and(|next| site.cut_from.contains(&next.name)) {
-            // Heartbeats to a third site pass between the servers and the brokers, but do not use this link.
-            let active = state.view.controllers.iter().find(|server| server.active);
-            let active_site = active.and_then(|active| state.view.site_of(active.id));
-            let is_bypassed = active_site.is_some_and(|own| own.cut_from.is_empty());
-            let gap = if is_bypassed { levels.brokers.y } else { levels.band.bottom() };
-            let wall = [(start.y, levels.band.bottom()), (gap, levels.bottom)].map(|(top, bottom)| {
-                let line = Curve::line(Point::new(start.x, top), Point::new(start.x, bottom));
-                Shape::curve(line, Paint::Bad, stroke::THICK).dashed()
-            });
-            drawing.canvas.add(format!("wall {index}"), Layer::Ground, None, wall.into());
-            if !frame.is_narrow {
-                drawing.canvas.add(format!("wall {index} sign"), Layer::Wire, None, cut_sign(start, 0.0));
-            }
-        }
+    let Drawing { canvas, frame, .. } = drawing;
+    for (site, area) in sites.iter().zip(columns) {
+        let mut lines = area.inset(space::HAIR, 0.0);
+        let panel = area.inset(-frame.spacing.site_padding, 0.0);
+        draw_panel(state, canvas, site, panel, [lines.cut_top(TITLE), lines.cut_bottom(TITLE)]);
     }
     if state.has_sites() && !frame.is_narrow {
-        let area =
-            Rect { w: TRIPS_WIDTH, h: round_trips_height(state).min(levels.brokers.h), ..levels.brokers };
-        draw_round_trips(state.view, &mut drawing.canvas, Rect { x: area.x + row::NAME_PADDING, ..area });
+        let area = Rect { w: TRIPS_WIDTH, h: round_trips_height(state).min(brokers.h), ..brokers };
+        draw_round_trips(state.view, canvas, area);
     }
 }
 
@@ -203,7 +140,6 @@ pub(super) fn draw_panel(
     site: &SiteView,
     area: Rect,
     [mut line, remark_line]: [Rect; 2],
-    lists_servers: bool,
 ) {
     let has_failed = !site.powered || is_down(state.view, site);
     let panel = rack::enclosure(area, has_failed);
@@ -227,7 +163,9 @@ pub(super) fn draw_panel(
         let text = status.bold(line);
         advance(&mut line, &text, space::NORMAL);
         shapes.push(text);
-        shapes.extend(lists_servers.then(|| servers(canvas, site).optional().regular(line)));
+        // With its place in its key, it fades instead of sliding beyond the site.
+        let servers = servers(canvas, site).optional().regular(line);
+        canvas.add(format!("site {} servers {:.0}", site.name, line.x), Layer::Note, None, vec![servers]);
     }
     let last = if is_status_beside || site.only_here > 0 { remark } else { status.optional() };
     shapes.extend((remark_line.h > 0.0).then(|| last.optional().bold(remark_line)));

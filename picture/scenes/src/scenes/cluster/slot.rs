@@ -16,7 +16,7 @@ use kraftscope_core::id::NodeId;
 pub(super) const ONE_LINE: f64 = 212.0;
 pub(super) const TWO_LINES: f64 = 130.0;
 /// How far a hanging label overlaps its owner, which shows whose it is.
-const OVERLAP: f64 = 3.0;
+pub(super) const OVERLAP: f64 = 3.0;
 
 /// The least height of a slot of this width, if there can be one.
 pub(super) fn height(frame: Frame, width: f64) -> Option<f64> {
@@ -27,11 +27,6 @@ pub(super) fn height(frame: Frame, width: f64) -> Option<f64> {
 /// The height of a slot for two labels, as a broker needs if it also has those of its replicas.
 pub(super) fn double_height() -> f64 {
     2.0 * FONTS.label_height(1) + space::HAIR
-}
-
-/// The space that a hanging slot of this height needs below its owner.
-pub(super) fn overhang(height: Option<f64>) -> f64 {
-    height.map_or(0.0, |height| height - OVERLAP)
 }
 
 /// Reserves a slot that hangs from `card`, if it has a height.

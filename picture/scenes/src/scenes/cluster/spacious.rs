@@ -4,27 +4,33 @@
 use super::frame::Flexible;
 use super::replica::{ALERT, Role, SCALE, add_target};
 use super::state::{Row, State};
-use super::{Drawing, LINE, SMALL, log};
+use super::{Drawing, FONTS, LINE, SMALL, log, slot};
 use crate::geometry::Rect;
 use crate::parts::facts::{self, Fact};
 use crate::parts::landmarks::Landmark;
+use crate::parts::slots::Align;
 use crate::picture::icons::CROSS;
 use crate::picture::layout::space;
 use crate::picture::place::Replica;
-use crate::picture::{Layer, Paint};
+use crate::picture::{Layer, Paint, Shape};
 use crate::state::partitions::{crowned, high_watermark};
+use crate::text::width_of;
 use kraftscope_core::view::{Health, ReplicaRole, ReplicaView};
 use kraftscope_words::Sign;
 
-/// The width of a replica with four records, and with the three that it keeps beside a grown ring.
+/// The width of a replica with four records, and with the three that it keeps beside a wide ring.
 pub(super) const MIN_WIDTH: f64 = 184.0;
 pub(super) const SHORT_WIDTH: f64 = 148.0;
-pub(super) const HEIGHT: Flexible = Flexible { min: 76.0, max: 112.0 };
 /// From this height, the details have a line of their own.
 const TWO_LINES: f64 = 96.0;
 /// The share of a shelf's height that is free above its records, and below them.
 const PADDING_SHARE: f64 = 0.11;
 const SIGN_WIDTH: f64 = 24.0;
+
+/// The heights of a shelf of this width. A narrow one has two lines, of which a long label covers the second.
+pub(super) fn heights(width: f64) -> Flexible {
+    Flexible { min: if width < slot::ONE_LINE { TWO_LINES } else { 72.0 }, max: 112.0 }
+}
 
 /// Returns it with the area of its records.
 pub(super) fn replica(
@@ -56,20 +62,24 @@ pub(super) fn replica(
     let mut texts = Vec::new();
     match second_line {
         Some(second) => texts = facts::in_line(&details(state, row, copy, role), second, SMALL),
-        None => first.extend(details(state, row, copy, role)),
+        None => {
+            // The status is abbreviated first, because "HW" explains nothing.
+            let details = details(state, row, copy, role);
+            let needed: f64 = details.iter().map(|fact| width_of(&fact.text, SMALL) + space::LOOSE).sum();
+            first[0].text = first[0].wording(line.w - needed, SMALL).to_owned();
+            first.extend(details);
+        }
     }
     texts.extend(facts::in_line(&first, line, SMALL));
-    for text in texts {
-        let Some(place) = text.text_area() else { continue };
-        // Only the high watermark is in the colour of its line.
-        if text.fill == Paint::Ink {
-            drawing.canvas.landmark(Landmark::HighWatermark(replica.partition), place);
-        }
-        // A fact that starts elsewhere is another item, because it would slide over its neighbour.
-        let key = format!("fact {key} {:.0} {:.0}", place.x - area.x, place.y - line.y);
-        drawing.canvas.add(key, Layer::Note, Some(copy.broker), vec![text]);
-        drawing.canvas.attribute(replica);
+    let canvas = &mut drawing.canvas;
+    // Only the high watermark is in the colour of its line.
+    for place in texts.iter().filter(|text| text.fill == Paint::Ink).filter_map(Shape::text_area) {
+        canvas.landmark(Landmark::HighWatermark(replica.partition), place);
     }
+    let lowest = Rect { h: ground.h + FONTS.label_height(1) - slot::OVERLAP, ..ground };
+    let slot = { lowest }.cut_bottom(slot::height(drawing.frame, area.w).unwrap_or_default());
+    canvas.reserve_slot(replica, slot, Align::Bottom);
+    facts::add(canvas, replica.into(), slot, texts);
     (replica, shelf)
 }
 

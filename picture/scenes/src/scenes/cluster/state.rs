@@ -1,7 +1,7 @@
 //! What the scene says about the cluster, worked out once for each picture.
 
 use crate::parts::canvas::Scene;
-use crate::parts::figure::Figure;
+use crate::parts::figure::{Figure, controller_role};
 use crate::parts::split;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Paint};
@@ -126,7 +126,8 @@ impl<'v> State<'v> {
     fn partitions(&self, view: &'v ClusterView) -> impl Iterator<Item = &'v PartitionView> + use<'v> {
         let groups = view.groups.iter().map(|group| group.partition);
         let used = groups.chain(view.transactions.iter().map(|transaction| transaction.partition));
-        let used: Vec<TopicPartition> = if self.has_details() { used.collect() } else { Vec::new() };
+        let used: Vec<TopicPartition> =
+            if self.scene.stage.viewer.details { used.collect() } else { Vec::new() };
         let internal = view.partitions.iter().filter(move |row| used.contains(&row.partition));
         Subject::Cluster.partitions(view).chain(internal)
     }
@@ -134,10 +135,6 @@ impl<'v> State<'v> {
     /// How many rows this broker leads.
     pub(super) fn leaderships(&self, broker: NodeId) -> usize {
         self.leaderships.get(usize::from(broker.0)).copied().unwrap_or(0)
-    }
-
-    pub(super) fn has_details(&self) -> bool {
-        self.scene.stage.viewer.details
     }
 
     pub(super) fn is_raft(&self) -> bool {
@@ -173,7 +170,8 @@ impl<'v> State<'v> {
 
     /// The figure of a server. The cut links are already indexed here, which matters with dozens of brokers.
     pub(super) fn figure(&self, node: NodeId, health: Health) -> Figure {
-        Figure { health, is_isolated: self.is_isolated(node), ..Figure::of_node(node) }
+        let is_controller = health == Health::Up && controller_role(self.scene, node).is_some();
+        Figure { health, is_isolated: self.is_isolated(node), is_controller, ..Figure::of_node(node) }
     }
 
     /// The controllers or ZooKeeper servers.

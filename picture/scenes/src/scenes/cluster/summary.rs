@@ -12,6 +12,8 @@ use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
 
 const BAR: f64 = 24.0;
+/// The width of the number of all partitions.
+const TOTAL_WIDTH: f64 = 150.0;
 const GAP: f64 = space::TIGHT;
 /// The width that the count of the partitions that are not named needs.
 const MORE_WIDTH: f64 = 100.0;
@@ -61,7 +63,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect,
         }
     }
     if !frame.is_narrow || shares.len() <= 1 {
-        let line = area.cut_left(row::NAME_WIDTH).cut_top(BAR).inset(row::NAME_PADDING, 0.0);
+        let line = area.cut_left(TOTAL_WIDTH).cut_top(BAR).inset(row::NAME_PADDING, 0.0);
         let total = Phrase::new([canvas.stage.count("cluster.partitions", state.rows.len())], Paint::Ink);
         canvas.add("total", Layer::Body, None, vec![total.title(line)]);
     }

@@ -7,16 +7,17 @@ use crate::parts::split;
 use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Layer, Paint};
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 
 /// A tear in the legend.
 const ZIGZAG: &str = "M-15 1-8-7 0 1 8-7 15 1V6L8-2 0 6-8-2-15 6Z";
 /// How far a tear around a process swings. The next process can be as near as twice this.
 const OUTLINE_SWING: f64 = space::HAIR;
 
-/// Tears out the processes of one side. Neighbours in a row share an outline.
+/// Tears out the brokers of one side. Neighbours in a row share an outline.
 pub(super) fn draw_around(drawing: &mut Drawing<'_>, side: &[NodeId]) {
-    let is_inside = |place| matches!(place, Place::Node(node) if side.contains(&node));
+    let is_inside =
+        |place| matches!(place, Place::Node(node) if node.kind() == NodeKind::Broker && side.contains(&node));
     let gaps = 0.0..drawing.frame.spacing.rack_gap + 1.0;
     let mut pieces: Vec<Rect> = Vec::new();
     for anchor in drawing.canvas.anchors.iter().filter(|anchor| is_inside(anchor.place)) {

@@ -4,26 +4,26 @@
 
 use super::broker::{self, TileContent};
 use super::clients::Placement;
-use super::control::Band;
 use super::frame::{Flexible, Frame, Slots};
 use super::legend::Entry;
 use super::phrase::Phrase;
-use super::row::{self, Columns};
 use super::squares::{self, Squares};
 use super::state::{Condition, Row, State};
 use super::tiling::Tiling;
-use super::{Drawing, FONTS, LINE, clients, grid, rack, sites, slot, summary};
-use crate::geometry::Rect;
+use super::{Drawing, FONTS, LINE, clients, grid, rack, replica, row, sites, slot, summary, tear};
+use crate::geometry::{Point, Rect};
 use crate::parts::canvas::Scene;
 use crate::picture::layout::{extent, space};
 use crate::picture::{Layer, Paint};
-use kraftscope_core::id::NodeId;
+use crate::scenes::control::ControlPlane;
 use kraftscope_core::sort::Order;
 use std::rc::Rc;
 
 /// The least height of a stage on which tiles leave space for the legend.
 const MIN_HEIGHT_FOR_LEGEND: f64 = 500.0;
-/// From this width, the clients are beside the open row.
+/// The space left of the ring, in which its wires reach the lane.
+const TRUNK: f64 = 20.0;
+/// From this width, the clients are beside the tiles.
 const MIN_WIDTH_FOR_CLIENTS: f64 = 900.0;
 /// The least height of a tile that shows both its name and its squares.
 const USEFUL_HEIGHT: f64 = 40.0;
@@ -38,8 +38,11 @@ const HOST_WIDTH: f64 = 88.0;
 #[derive(Debug)]
 pub(super) struct Tiles {
     frame: Frame,
-    band: Band,
-    levels: sites::Levels,
+    /// The ring with its heading.
+    block: Rect,
+    /// The tiles with the names and remarks of their sites.
+    brokers: Rect,
+    bus: f64,
     /// The x and the width of each site.
     sites: Vec<Rect>,
     /// The area of all tiles.
@@ -50,13 +53,18 @@ pub(super) struct Tiles {
     open_row: Rect,
 }
 
-fn frames(state: &State<'_>, slots: Slots) -> [Frame; 3] {
+fn frames(state: &State<'_>, slots: Slots) -> [Frame; Frame::SIZES] {
     let stage = state.scene.stage;
-    Frame::all(stage, slots, stage.room.1 >= MIN_HEIGHT_FOR_LEGEND)
+    std::array::from_fn(|size| Frame::of(stage, size, slots, stage.room.1 >= MIN_HEIGHT_FOR_LEGEND))
 }
 
 fn has_clients_beside(frame: Frame) -> bool {
     frame.width >= MIN_WIDTH_FOR_CLIENTS
+}
+
+/// Whether wires run from the ring to the tiles. They would cross the names of sites.
+fn has_lane(state: &State<'_>, frame: Frame) -> bool {
+    frame.slots != Slots::None && !state.has_sites()
 }
 
 impl Tiles {
@@ -69,12 +77,8 @@ impl Tiles {
 
     /// A layout for any cluster. It is taller than the stage if the tiles would otherwise be illegible.
     pub(super) fn small(state: &State<'_>) -> Tiles {
-        let mut candidates = Vec::from(frames(state, Slots::Processes));
-        // On a phone, only the smallest text leaves the servers wide enough for slots.
-        if candidates[0].is_narrow {
-            candidates.reverse();
-        }
-        let mut layouts = candidates.into_iter().map(|frame| Tiles::measure(state, frame));
+        let mut layouts =
+            frames(state, Slots::Processes).into_iter().map(|frame| Tiles::measure(state, frame));
         if let Some(tiles) =
             layouts.find(|tiles| tiles.tiling.is_legible() && tiles.tiling.height >= USEFUL_HEIGHT)
         {
@@ -92,57 +96,66 @@ impl Tiles {
 
     fn measure(state: &State<'_>, frame: Frame) -> Tiles {
         let mut rest = frame.content().inset(space::HAIR, 0.0);
-        let mut columns = rest;
-        let title = columns.cut_left(if frame.is_narrow { 0.0 } else { row::NAME_WIDTH });
-        if state.has_sites() && !frame.is_narrow {
-            columns.cut_left(sites::INDENT);
-            columns.cut_right(frame.spacing.site_padding);
-        }
-        let sites = sites::equal_columns(state, frame, columns);
-        let band = Band::measure(state, frame, columns, title, &sites);
-        rest.cut_top(sites::title_height(state));
-        let band_area = rest.cut_top(band.height());
-        rest.cut_top(if frame.slots == Slots::None { space::SNUG } else { grid::LANE });
-
         let placement = if has_clients_beside(frame) { Placement::Beside } else { Placement::Below };
-        let between = clients::area_between(state, frame, placement);
-        let mut row_height = row::height(frame) + LINE + space::HAIR;
-        if has_clients_beside(frame) {
-            row_height = row_height.max(clients::min_height_beside(state, frame));
+        rest.cut_right(clients::width_right(state, placement));
+        let bus = rest.right() - frame.spacing.bus / 2.0;
+        if placement == Placement::Beside {
+            rest.cut_right(frame.spacing.bus);
         } else {
-            rest.cut_bottom(clients::height_below(state, frame, between));
+            rest.cut_bottom(clients::height_below(state, frame));
         }
-        let open_row = Rect { x: between.x, w: between.w, ..rest.cut_bottom(row_height) };
+        let is_low = frame.is_narrow || frame.slots == Slots::None;
+        let mut block = rest.cut_top(if is_low { ControlPlane::LOW_BLOCK } else { ControlPlane::BLOCK });
+        block.cut_left(TRUNK);
+        rest.cut_top(if has_lane(state, frame) { grid::LANE } else { space::SNUG });
+        let mut open_row = rest.cut_bottom(row::height(frame) + LINE + space::HAIR);
+        open_row.w = bus - frame.spacing.bus / 2.0 - open_row.x;
         rest.cut_bottom(space::HAIR);
         let summary = rest.cut_bottom(summary::height(frame));
         rest.cut_bottom(space::SNUG);
-        let levels = sites::Levels { band: band_area, brokers: rest, bottom: rest.bottom() };
-        // Each site ends with a line as high as its title.
-        rest.cut_bottom(sites::title_height(state));
+        let brokers = rest;
+        let mut columns = rest;
+        if state.has_sites() && !frame.is_narrow {
+            columns.cut_left(sites::TRIPS_WIDTH + space::WIDE);
+        }
+        let sites = sites::equal_columns(state, frame, columns.inset(frame.spacing.site_padding, 0.0));
+        // Each site starts with its name, and ends with a remark.
+        rest = rest.inset(0.0, if state.has_sites() { rack::TITLE } else { 0.0 });
         let site = sites.iter().zip(&state.racks).find(|(_, (_, brokers))| !brokers.is_empty());
         let tiling = Tiling::best(state, site.map_or(rest.w, |(site, _)| site.w), rest.h);
         let content = tile_content(state, frame, tiling);
-        Tiles { frame, band, levels, sites, area: rest, tiling, content, summary, open_row }
+        Tiles { frame, block, brokers, bus, sites, area: rest, tiling, content, summary, open_row }
     }
 
     pub(super) fn draw<'a>(&self, scene: &Scene<'a, '_>, state: &State<'_>) -> Drawing<'a> {
         let mut drawing = Drawing::new(scene, self.frame);
-        if self.frame.slots != Slots::None {
-            drawing.grid.lane_top = Some(self.levels.band.bottom());
+        let ring = ControlPlane::of(scene)
+            .map(|plane| plane.draw_block(scene, &mut drawing.canvas, self.block, 0.0, Vec::new()));
+        if let Some(ring) = &ring
+            && has_lane(state, self.frame)
+        {
+            let corner = ring.port.by(-TRUNK / 2.0, 0.0);
+            let lane = Point::new(corner.x, self.block.bottom() + grid::LANE / 2.0);
+            drawing.grid.trunk = vec![ring.port, corner, lane];
         }
-        sites::draw(state, &mut drawing, &self.sites, self.levels);
-        self.band.draw(state, &mut drawing, self.levels.band.y);
+        sites::draw(state, &mut drawing, &self.sites, self.brokers);
         self.draw_racks(state, &mut drawing);
+        if let Some(sides) = &state.sides {
+            tear::draw_around(&mut drawing, &sides.smaller);
+        }
         summary::draw(state, &mut drawing, self.summary, self.tiling.height >= USEFUL_HEIGHT);
         if let Some(open) = state.open() {
             draw_open_row(state, &mut drawing, open, self.open_row);
         }
         if has_clients_beside(self.frame) {
-            clients::draw_beside(state, &mut drawing, self.open_row);
+            clients::draw_right(state, &mut drawing, self.bus);
         } else {
-            clients::draw_below(state, &mut drawing, self.open_row);
+            clients::draw_below(state, &mut drawing, self.open_row, self.bus);
         }
         drawing.canvas.tracks = Rc::new(drawing.grid.clone());
+        if let Some(ring) = ring {
+            ring.wires.join(&mut drawing.canvas);
+        }
         drawing
     }
 
@@ -193,32 +206,31 @@ fn tile_content(state: &State<'_>, frame: Frame, tiling: Tiling) -> TileContent 
 
 /// The current partition. A wide replica names its broker inside and has a slot; a narrow one has the name below it.
 fn draw_open_row(state: &State<'_>, drawing: &mut Drawing<'_>, open: &Row<'_>, area: Rect) {
-    let frame = drawing.frame;
-    let gap = frame.spacing.column_gap;
-    let name_width = if frame.is_narrow { 0.0 } else { row::NAME_WIDTH + space::LOOSE };
+    let gap = drawing.frame.spacing.column_gap;
     // The leader and the replicas in the beat matter most.
-    let mut brokers: Vec<NodeId> = open.view.copies.iter().map(|copy| copy.broker).collect();
-    brokers.order_by(|id| (!state.scene.script.cast.contains(id), open.view.leader != Some(*id), *id));
-    brokers.truncate((((area.w - name_width + gap) / (REPLICA_WIDTH.min + gap)) as usize).max(1));
-    brokers.order();
-    let width = extent(brokers.len().max(1), REPLICA_WIDTH.max, gap).min(area.w - name_width);
-    let area = Rect::around(area.middle(), name_width + width, area.h);
-    let cards = Rect { x: area.x + name_width, w: width, ..area }.columns(brokers.len(), gap);
-    let is_wide = width >= extent(brokers.len(), slot::ONE_LINE, gap);
-    let host_width = if is_wide { HOST_WIDTH } else { 0.0 };
-    let columns = Columns { name_width, brokers: brokers.into_iter().zip(cards).collect(), host_width };
-    row::open(state, drawing, open, &columns, area, is_wide.then(|| FONTS.label_height(1)));
-    if is_wide {
-        return;
-    }
-    let canvas = &mut drawing.canvas;
-    for (id, card) in columns.brokers {
-        let line =
-            Rect { y: area.y + row::height(frame) + space::HAIR, h: LINE, ..card.inset(space::SNUG, 0.0) };
-        let name = Phrase::new(
-            [canvas.stage.count("on", canvas.stage.words.node(id)), canvas.name(id)],
-            Paint::Quiet,
-        );
-        canvas.add(format!("host {id}"), Layer::Body, Some(id), vec![name.regular(line)]);
+    let mut copies = Vec::from_iter(&open.view.copies);
+    copies.order_by(|copy| {
+        (!state.scene.script.cast.contains(&copy.broker), open.view.leader != Some(copy.broker), copy.broker)
+    });
+    copies.truncate((((area.w + gap) / (REPLICA_WIDTH.min + gap)) as usize).max(1));
+    copies.order_by(|copy| copy.broker);
+    let count = copies.len().max(1);
+    let line = row::open(drawing, open, area);
+    let line = Rect { w: extent(count, REPLICA_WIDTH.max, gap).min(line.w), ..line };
+    let is_wide = line.w >= extent(count, slot::ONE_LINE, gap);
+    for (copy, card) in copies.into_iter().zip(line.columns(count, gap)) {
+        let id = copy.broker;
+        let replica = replica::open(state, drawing, open, copy, card, if is_wide { HOST_WIDTH } else { 0.0 });
+        if is_wide {
+            slot::hang(drawing, replica, card, Some(FONTS.label_height(1)));
+        } else {
+            let canvas = &mut drawing.canvas;
+            let below = Rect { y: card.bottom() + space::HAIR, h: LINE, ..card.inset(space::SNUG, 0.0) };
+            let name = Phrase::new(
+                [canvas.stage.count("on", canvas.stage.words.node(id)), canvas.name(id)],
+                Paint::Quiet,
+            );
+            canvas.add(format!("host {id}"), Layer::Body, Some(id), vec![name.regular(below)]);
+        }
     }
 }

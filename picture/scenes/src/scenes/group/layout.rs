@@ -4,7 +4,7 @@ use super::state::Group;
 use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
 use crate::parts::card;
-use crate::picture::layout::{Fonts, Viewport, extent, line_height, space};
+use crate::picture::layout::{Fonts, Viewport, extent, fitting_or_last, line_height, space};
 use kraftscope_words::Sign;
 
 /// The heights of a layout.
@@ -176,13 +176,12 @@ impl Layout {
             };
             if has_curve { layout.with_curve() } else { layout }
         };
-        let mut fitting =
-            densities.iter().map(layout).filter(|layout| layout.height() <= viewport.content_height());
+        let room = viewport.content_height();
+        let layouts = densities.iter().map(layout);
         // Only the wide layout gets denser for the sake of the curve.
         let complete =
-            fitting.clone().find(|layout| viewport.is_narrow || layout.curve != CurvePosition::Hidden);
-        let chosen = complete.or_else(|| fitting.next());
-        chosen.unwrap_or_else(|| layout(&densities[densities.len() - 1])).stretched()
+            layouts.clone().filter(|layout| viewport.is_narrow || layout.curve != CurvePosition::Hidden);
+        fitting_or_last(complete.chain(layouts), room, Layout::height).stretched()
     }
 
     fn with_curve(self) -> Layout {

@@ -6,15 +6,15 @@ use super::record::{Record, Status};
 use super::state::Row;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Cell, Scene};
-use crate::parts::columns::{self, Columns};
 use crate::parts::facts::{self, Fact};
 use crate::parts::slots::Align;
+use crate::parts::strip::{self, Strip};
 use crate::parts::{self, Look, card, ground};
 use crate::picture::layout::{line_height, radius, space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::{network, partitions};
-use crate::text::{bold_width_of, fit_number, fit_partition, width_of};
+use crate::text::{bold_width_of, fit_partition, width_of};
 use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::view::{Health, ReplicaView};
 use kraftscope_words::Sign;
@@ -28,40 +28,23 @@ const BOOKMARK: &str = "M-7-11H7V13L0 7-7 13Z";
 /// The space that a bookmark needs on either side of its middle.
 const BOOKMARK_REACH: f64 = 12.0;
 
-/// The offsets that a row shows.
+/// The strip of a row, with the areas of its records and its shelf.
 #[derive(Clone, Copy)]
 struct Ruler {
-    area: Rect,
+    strip: Strip,
+    line: Rect,
     shelf: Rect,
-    columns: Columns,
 }
 
 impl Ruler {
-    fn ending_at(end: Offset, areas: RowAreas, min_pitch: f64) -> Ruler {
-        let area = areas.records.inset(-space::HAIR, 0.0);
-        let count = ((area.w / min_pitch) as u64).clamp(2, MAX_RECORDS);
-        Ruler { area, shelf: areas.shelf, columns: Columns::new(end.0.saturating_sub(count), count) }
-    }
-
     /// Whether an offset has scrolled out of view.
     fn is_past(self, offset: Offset) -> bool {
-        offset.0 < self.columns.first && !self.columns.shows(offset)
-    }
-
-    /// The middle of the gap before an offset, or the nearest end of the row.
-    fn x(self, offset: Offset) -> f64 {
-        let index = self.columns.index(offset);
-        self.area.x + self.area.w * index as f64 / self.columns.count() as f64 - self.columns.outdent(offset)
-    }
-
-    fn cell(self, offset: Offset) -> Rect {
-        let pitch = self.area.w / self.columns.count() as f64;
-        Rect { x: self.x(offset), w: pitch, ..self.area }.inset(stroke::THICK.min(pitch / 19.0), 0.0)
+        offset.0 < self.strip.first && !self.strip.shows(offset)
     }
 
     /// A line before an offset, between these fractions of the shelf's height.
     fn marker(self, offset: Offset, top: f64, bottom: f64, paint: Paint) -> Shape {
-        let line = Rect { x: self.x(offset), ..self.shelf };
+        let line = Rect { x: self.strip.boundary(offset), ..self.shelf };
         Shape::curve(Curve::line(line.at(0.0, top), line.at(0.0, bottom)), paint, stroke::THICK)
     }
 }
@@ -80,8 +63,12 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
     title(scene, canvas, row, areas);
     let Some(copy) = row.view.shown() else { return };
     let end = partitions::framed(scene.framing, row.view).shown().unwrap_or(copy).log.end;
-    let mut ruler = Ruler::ending_at(end, areas, if canvas.narrow { NARROW_PITCH } else { WIDE_PITCH });
-    ruler.columns = ruler.columns.with_pin(scene, partition);
+    let (min_pitch, gap) =
+        if canvas.narrow { (NARROW_PITCH, space::TIGHT) } else { (WIDE_PITCH, space::SNUG) };
+    let line = areas.records.inset(-space::HAIR, 0.0);
+    let count = ((line.w / min_pitch) as u64).clamp(2, MAX_RECORDS);
+    let strip = Strip::new(end.0.saturating_sub(count), count, Rect { x: line.x + gap / 2.0, ..line }, gap);
+    let ruler = Ruler { strip: strip.with_pin(scene, partition), line, shelf: areas.shelf };
     records(scene, canvas, row, copy, ruler, areas.ruler);
     markers(scene, canvas, row, ruler);
 
@@ -173,28 +160,22 @@ fn records(
 ) {
     let replica = Replica { partition: row.view.partition, broker: copy.broker };
     let place = Place::Partition(replica.partition);
-    if copy.log.start.0 < ruler.columns.first {
-        parts::earlier_records(canvas, replica, ruler.cell(Offset(ruler.columns.first)));
-    }
+    ruler.strip.mark_ends(canvas, replica, copy.log.start..copy.log.end, ruler.line);
     let high_watermark = partitions::high_watermark(row.view);
-    for offset in ruler.columns.offsets() {
-        let area = ruler.cell(offset);
+    for offset in ruler.strip.offsets() {
+        let area = ruler.strip.cell(offset, ruler.line);
         canvas.cells.push(Cell { replica, offset, area });
         if let Some(line) = numbers
             && offset <= copy.log.end
         {
-            let size = canvas.fonts.small;
-            let at = Point::new(area.middle().x, line.middle().y - 1.0);
-            let number = Shape::text(at, fit_number(&offset.to_string(), area.w, size), size, Paint::Quiet);
-            canvas.add(format!("offset {place} {offset}"), Layer::Note, None, vec![number.centred()]);
-            canvas.omit();
+            strip::draw_offset(canvas, place, offset, Rect { y: line.y - 1.0, h: line.h, ..area });
         }
         if canvas.removed.contains(&(replica, offset)) {
             continue;
         }
         let key = format!("record {place} {offset}");
         if (copy.log.start..copy.log.end).contains(&offset) {
-            let cell = columns::record(scene, row.view, copy, offset).map(|(cell, _)| cell);
+            let cell = strip::record(scene, row.view, copy, offset).map(|(cell, _)| cell);
             let look = Look {
                 committed: offset < high_watermark,
                 offline: copy.health == Health::Down,
@@ -249,7 +230,7 @@ fn markers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, ruler:
     if let Some(committed) = row.committed {
         let opacity = if ruler.is_past(committed) { 0.0 } else { 1.0 };
         let (scale, drop) = if canvas.narrow { (0.55, space::HAIR) } else { (1.0, space::NORMAL) };
-        let at = Point::new(ruler.x(committed), ruler.shelf.bottom() + drop);
+        let at = Point::new(ruler.strip.boundary(committed), ruler.shelf.bottom() + drop);
         let shapes = [
             ruler.marker(committed, 0.0, 1.0, Paint::Consumer),
             Shape::icon(BOOKMARK, at, scale, Paint::Consumer),
@@ -262,9 +243,10 @@ fn markers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, ruler:
         );
     }
     let from = row.committed.unwrap_or(row.position);
-    if row.lag > 0 && hw.0 > ruler.columns.first {
+    if row.lag > 0 && hw.0 > ruler.strip.first {
         let y = ruler.shelf.bottom();
-        let span = Curve::line(Point::new(ruler.x(from), y), Point::new(ruler.x(hw), y));
+        let span =
+            Curve::line(Point::new(ruler.strip.boundary(from), y), Point::new(ruler.strip.boundary(hw), y));
         canvas.add(
             format!("lag {place}"),
             Layer::Note,
@@ -278,7 +260,7 @@ fn markers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, ruler:
 fn progress(canvas: &Canvas<'_>, row: &Row<'_>, ruler: Ruler, mut area: Rect) -> Vec<Shape> {
     let size = canvas.fonts.small;
     let mut after = area.cut_bottom(line_height(size) + if canvas.narrow { 0.0 } else { space::HAIR });
-    let from = ruler.x(row.committed.unwrap_or(row.position));
+    let from = ruler.strip.boundary(row.committed.unwrap_or(row.position));
     let lag = if row.lag > 0 { canvas.stage.count("lag", row.lag) } else { String::new() };
     let lag_width = if row.lag > 0 { bold_width_of(&lag, size) } else { -space::NORMAL };
     let (end, gap) = if canvas.narrow {
@@ -306,7 +288,7 @@ fn progress(canvas: &Canvas<'_>, row: &Row<'_>, ruler: Ruler, mut area: Rect) ->
         texts.push(Shape::text(area.at(0.0, 0.5), text, size, Paint::Consumer).bold());
     }
     if row.lag > 0 {
-        let centre = f64::midpoint(from, ruler.x(partitions::high_watermark(row.view)));
+        let centre = f64::midpoint(from, ruler.strip.boundary(partitions::high_watermark(row.view)));
         let at = lag_area
             .unwrap_or(after)
             .inset(lag_width / 2.0, 0.0)
@@ -333,7 +315,7 @@ fn committed_text(canvas: &Canvas<'_>, offset: Offset, ruler: Ruler, width: f64)
 fn flag(canvas: &Canvas<'_>, hw: Offset, ruler: Ruler, slot: Rect) -> Vec<Shape> {
     let size = canvas.fonts.small;
     let text = canvas.stage.count("hw", hw);
-    let x = ruler.x(hw);
+    let x = ruler.strip.boundary(hw);
     let is_attached = x - space::SNUG - width_of(&text, size) >= slot.x;
     let end = Point::new(if is_attached { x - space::SNUG } else { slot.right() }, slot.middle().y);
     let pole = Curve::line(Point::new(x, ruler.shelf.y), Point::new(x, slot.y + space::TIGHT));

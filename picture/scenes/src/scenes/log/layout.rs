@@ -8,8 +8,8 @@ use super::{Log, table};
 use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
 use crate::parts::card::{self, CardForm};
-use crate::parts::{figure, gauges, tier};
-use crate::picture::layout::{Viewport, line_height, space};
+use crate::parts::{figure, gauges, portrait, tier};
+use crate::picture::layout::{Viewport, fitting_or_last, line_height, space};
 use crate::state::partitions;
 use kraftscope_words::Sign;
 
@@ -73,8 +73,7 @@ const SLOT_SHARE: f64 = 0.54;
 /// The least and the greatest height of the wires between the log and the clients.
 const MIN_TRACK_HEIGHT: f64 = 44.0;
 const MAX_TRACK_HEIGHT: f64 = 130.0;
-/// The diameter of a client's disc above its words, and the least and greatest one next to them.
-const PORTRAIT_DISC: f64 = 64.0;
+/// The least and the greatest diameter of a client's disc next to its words.
 const MIN_DISC: f64 = 28.0;
 const MAX_DISC: f64 = 52.0;
 /// How far a disc rises above the name next to it. A record that arrives at the disc stays clear of the name.
@@ -141,7 +140,7 @@ impl Layout {
         let max_clients = if viewport.is_narrow || is_crowded { 1 } else { 2 };
         let has_transactions = log.last_stable().is_some()
             || scene.view.producers.iter().any(|producer| producer.transaction.is_some());
-        let mut layout = Layout {
+        let layout = Layout {
             viewport,
             density: densities[0],
             producers: scene.view.producers.len().min(max_clients),
@@ -154,13 +153,10 @@ impl Layout {
             has_flags: !viewport.is_narrow && (is_compacted || has_transactions),
             track_height: MIN_TRACK_HEIGHT,
         };
-        for density in densities {
-            layout.density = *density;
-            let spare = viewport.content_height() - layout.height();
-            if spare >= 0.0 {
-                layout.fill(spare);
-                break;
-            }
+        let layouts = densities.iter().map(|&density| Layout { density, ..layout });
+        let mut layout = fitting_or_last(layouts, viewport.content_height(), Layout::height);
+        if layout.height() <= viewport.content_height() {
+            layout.fill(viewport.content_height() - layout.height());
         }
         layout
     }
@@ -236,7 +232,7 @@ impl Layout {
         let fonts = self.viewport.fonts;
         let words = |lines: usize| line_height(fonts.name) + fonts.label_height(lines + 2) + space::HAIR;
         match self.clients() {
-            ClientForm::Portrait => PORTRAIT_DISC + space::SNUG + words(2),
+            ClientForm::Portrait => portrait::height(fonts, 2),
             ClientForm::Beside(lines) => DISC_RISE + words(lines),
             ClientForm::Row(form) => form.height(fonts),
         }
@@ -255,14 +251,12 @@ impl Layout {
     /// The areas of a client in the wide layout.
     pub(super) fn client(&self, mut body: Rect) -> card::Areas {
         let fonts = self.viewport.fonts;
-        let figure = if self.clients() == ClientForm::Portrait {
-            let top = body.cut_top(PORTRAIT_DISC + space::SNUG).cut_top(PORTRAIT_DISC);
-            Rect::around(top.middle(), PORTRAIT_DISC, PORTRAIT_DISC)
-        } else {
-            let left = body.cut_left(body.w - WORDS_WIDTH);
-            body.cut_top(DISC_RISE);
-            Rect { w: left.w - space::NORMAL, h: left.w - space::NORMAL, ..left }
-        };
+        if self.clients() == ClientForm::Portrait {
+            return portrait::areas(fonts, body);
+        }
+        let left = body.cut_left(body.w - WORDS_WIDTH);
+        body.cut_top(DISC_RISE);
+        let figure = Rect { w: left.w - space::NORMAL, h: left.w - space::NORMAL, ..left };
         let title = body.cut_top(line_height(fonts.name));
         card::Areas { figure, title, facts: body, slot: { body }.cut_bottom(fonts.label_height(2)) }
     }

@@ -5,11 +5,11 @@ use super::grid::Grid;
 use super::segments::Age;
 use crate::geometry::{Curve, Rect};
 use crate::parts::canvas::{Canvas, Cell, Scene};
-use crate::parts::{self, tier};
+use crate::parts::{self, strip, tier};
 use crate::picture::layout::{line_height, radius, space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
-use crate::text::{fit_number, width_of};
+use crate::text::width_of;
 use kraftscope_core::id::Offset;
 use kraftscope_core::time::Timestamp;
 use kraftscope_core::view::CellView;
@@ -30,17 +30,17 @@ pub(super) fn draw(
     let view = &log.copy.log;
     for offset in grid.offsets() {
         let area = grid.cell(offset);
-        canvas.cells.push(Cell { replica, offset, area });
+        let record = strip::draw_cell(scene, canvas, (log.row, log.copy), Cell { replica, offset, area });
         let is_removed = canvas.removed.contains(&(replica, offset));
         if offset <= view.end || is_removed {
-            number(canvas, offset, grid.number(offset));
+            // A reader's mark can be on either side.
+            let number = grid.number(offset).inset(space::LOOSE / 2.0, 0.0);
+            strip::draw_offset(canvas, Place::Partition(replica.partition), offset, number);
         }
         if is_removed {
             continue;
         }
-        if let Some(cell) = view.cells.iter().find(|cell| cell.offset == offset) {
-            let look = parts::look(scene, log.row, log.copy, cell);
-            parts::stored(canvas, replica.partition, replica.broker, area, cell, look);
+        if let Some(cell) = record {
             if has_details {
                 age_and_size(scene, canvas, replica, area, cell, view.clean_until.is_none());
             } else {
@@ -58,19 +58,6 @@ pub(super) fn draw(
         canvas.add("lso", Layer::Marker, None, vec![Shape::curve(line, Paint::Warning, stroke::THICK)]);
         canvas.explain(Place::Scene, |canvas| format!("{} {stable}", canvas.stage.text("lso")));
     }
-}
-
-fn number(canvas: &mut Canvas<'_>, offset: Offset, area: Rect) {
-    let size = canvas.fonts.small;
-    // A reader's mark can be on either side.
-    let text = fit_number(&offset.to_string(), area.w - space::LOOSE, size);
-    canvas.add(
-        format!("offset {offset}"),
-        Layer::Note,
-        None,
-        vec![Shape::text(area.middle(), text, size, Paint::Quiet).centred()],
-    );
-    canvas.omit();
 }
 
 /// An offset that was deleted, or one that has not been written yet.

@@ -6,10 +6,9 @@ use super::density::Density;
 use super::ports::Port;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::card::{self, CardForm};
+use crate::parts::card::{self, Card, CardForm};
 use crate::parts::clients;
-use crate::picture::layout::{Fonts, Viewport, space};
-use crate::picture::place::Place;
+use crate::picture::layout::{Stack, Viewport, space};
 use crate::scenes::control::ControlPlane;
 use kraftscope_core::view::{ConsumerView, PartitionView, ProducerView};
 use kraftscope_words::Sign;
@@ -25,28 +24,29 @@ enum Member<'v> {
     Consumer(&'v ConsumerView),
 }
 
-/// Cards, one below the other.
-pub(super) struct Stack<'v> {
-    cards: Vec<(Member<'v>, CardForm)>,
-    fonts: Fonts,
-    gap: f64,
-    /// Whether the figures are on the right, where the wires of clients pass around the arcs between the lanes.
+/// One card of a stack.
+#[derive(Clone, Copy)]
+pub(super) struct Entry<'v> {
+    member: Member<'v>,
+    form: CardForm,
+    /// Whether its figure is on the right, where the wires of clients pass around the arcs between the lanes.
     is_mirrored: bool,
+    figure_size: f64,
 }
 
 /// All cards of a scene.
 pub(super) struct Cards<'v> {
-    /// It takes the place of the cards of KRaft's controllers, or of ZooKeeper's.
+    /// It takes the place of the cards of the control plane.
     pub(super) ring: Option<ControlPlane>,
     /// Its height in a single column, with the gap below it.
     pub(super) block_height: f64,
     /// The active controller is the first in a single column, and the last in a corner, where it is nearest to the lanes.
-    pub(super) control: Stack<'v>,
+    pub(super) control: Stack<Entry<'v>>,
     /// What has the lower left corner: ZooKeeper, or else a former controller.
-    pub(super) lower_control: Stack<'v>,
-    pub(super) producers: Stack<'v>,
+    pub(super) lower_control: Stack<Entry<'v>>,
+    pub(super) producers: Stack<Entry<'v>>,
     /// Further producers take their corner if nobody's reading matters.
-    pub(super) consumers: Stack<'v>,
+    pub(super) consumers: Stack<Entry<'v>>,
 }
 
 impl<'v> Cards<'v> {
@@ -55,24 +55,19 @@ impl<'v> Cards<'v> {
         partition: Option<&'v PartitionView>,
         density: Density,
     ) -> Cards<'v> {
+        let ring = partition.and(density.ring).and(super::ring(scene));
         let mut control = Vec::new();
         if let Some(row) = partition
+            && ring.is_none()
             && scene.shows(Sign::Controller)
             && !scene.is_seen_by_client()
         {
             control.extend(control::all(scene).into_iter().map(|control| Member::Control(control, row)));
         }
-        let ring = partition.and(density.ring).and(super::ring(scene));
-        if let Some(ring) = ring {
-            let is_in_ring = |member: &Member<'_>| matches!(member, Member::Control(Control::ZooKeeper, _));
-            control.retain(|member| ring.place == Place::ZooKeeper && !is_in_ring(member));
-        }
         let block_height =
             ring.zip(density.ring).map_or(0.0, |(ring, size)| ring.block_heights()[size] + density.gap);
         let mut lower = None;
-        if ring.is_some() && !scene.is_narrow() {
-            control.reverse();
-        } else if !scene.is_narrow() && control.len() > 1 {
+        if !scene.is_narrow() && control.len() > 1 {
             lower = Some(control.remove(usize::from(scene.view.ensemble.is_none())));
             control.reverse();
         }
@@ -90,10 +85,10 @@ impl<'v> Cards<'v> {
         Cards {
             ring,
             block_height,
-            control: Stack::new(scene, control.into_iter(), density),
-            lower_control: Stack::new(scene, lower.into_iter(), density),
-            producers: Stack::new(scene, producers.into_iter().map(Member::Producer), density),
-            consumers: Stack::new(scene, consumers.into_iter(), density),
+            control: stack(scene, control, density),
+            lower_control: stack(scene, Vec::from_iter(lower), density),
+            producers: stack(scene, producers.into_iter().map(Member::Producer).collect(), density),
+            consumers: stack(scene, consumers, density),
         }
     }
 }
@@ -120,70 +115,40 @@ impl Member<'_> {
     }
 }
 
-impl<'v> Stack<'v> {
-    fn new(scene: &Scene<'_, 'v>, members: impl Iterator<Item = Member<'v>>, density: Density) -> Stack<'v> {
-        let shown = members.filter(|member| !scene.stage.is_bare() || member.is_essential(scene));
-        let cards: Vec<_> = shown.map(|member| (member, member.form(density, scene.is_narrow()))).collect();
-        let has_clients = cards.iter().all(|(member, _)| !matches!(member, Member::Control(..)));
-        let is_mirrored = has_clients && !scene.is_narrow() && scene.partition.is_some();
-        Stack {
-            cards,
-            is_mirrored,
-            fonts: Viewport::of(scene.stage).fonts,
-            gap: density.gap.min(space::NORMAL),
-        }
-    }
+fn stack<'v>(scene: &Scene<'_, 'v>, mut members: Vec<Member<'v>>, density: Density) -> Stack<Entry<'v>> {
+    members.retain(|member| !scene.stage.is_bare() || member.is_essential(scene));
+    // The wires of several cards must pass each other's figures.
+    let figure_size = match scene.partition {
+        None => LONE_FIGURE,
+        Some(_) if members.len() > 1 || corners::is_slim(scene) => card::SMALL_FIGURE,
+        Some(_) => card::FIGURE,
+    };
+    let entries = members.into_iter().map(|member| {
+        let form = member.form(density, scene.is_narrow());
+        let is_mirrored =
+            !matches!(member, Member::Control(..)) && !scene.is_narrow() && scene.partition.is_some();
+        (Entry { member, form, is_mirrored, figure_size }, form.height(Viewport::of(scene.stage).fonts))
+    });
+    Stack::new(entries, density.gap.min(space::NORMAL))
+}
 
-    /// The wires of several cards must pass each other's figures.
-    fn figure_size(&self, scene: &Scene<'_, '_>) -> f64 {
-        if scene.partition.is_none() {
-            LONE_FIGURE
-        } else if self.len() > 1 || corners::is_slim(scene) {
-            card::SMALL_FIGURE
-        } else {
-            card::FIGURE
-        }
+/// Draws cards in their areas, and returns their ports.
+pub(super) fn draw(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    cards: Vec<(Entry<'_>, Rect)>,
+) -> Vec<Port> {
+    let mut ports = Vec::new();
+    for (Entry { member, form, is_mirrored, figure_size }, body) in cards {
+        let card = match member {
+            Member::Control(control, row) => control.card(scene, canvas, row),
+            Member::Producer(producer) => clients::producer(scene, canvas, producer),
+            Member::Consumer(consumer) => clients::consumer(scene, canvas, consumer, scene.partition),
+        };
+        ports.push(Port::of_card(card.place, body));
+        Card { is_mirrored, figure_size, ..card }.draw(scene, canvas, body, form);
     }
-
-    pub(super) const fn len(&self) -> usize {
-        self.cards.len()
-    }
-
-    pub(super) fn is_empty(&self) -> bool {
-        self.cards.is_empty()
-    }
-
-    /// Its height with the gap between it and the lanes.
-    pub(super) fn outer_height(&self) -> f64 {
-        self.cards.iter().map(|(_, form)| form.height(self.fonts) + self.gap).sum()
-    }
-
-    pub(super) fn height(&self) -> f64 {
-        (self.outer_height() - self.gap).max(0.0)
-    }
-
-    /// The areas of its cards, which it cuts from the top of `area` with their gaps.
-    pub(super) fn cut_from(&self, area: &mut Rect) -> Vec<Rect> {
-        let heights = self.cards.iter().map(|(_, form)| form.height(self.fonts));
-        heights.map(|height| area.cut_top(height + self.gap).cut_top(height)).collect()
-    }
-
-    /// Draws its cards in these areas, and returns their ports.
-    pub(super) fn draw(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, areas: &[Rect]) -> Vec<Port> {
-        let mut ports = Vec::new();
-        for (&(member, form), &body) in self.cards.iter().zip(areas) {
-            let mut card = match member {
-                Member::Control(control, row) => control.card(scene, canvas, row),
-                Member::Producer(producer) => clients::producer(scene, canvas, producer),
-                Member::Consumer(consumer) => clients::consumer(scene, canvas, consumer, scene.partition),
-            };
-            card.is_mirrored = self.is_mirrored;
-            card.figure_size = self.figure_size(scene);
-            ports.push(Port::of_card(card.place, body));
-            card.draw(scene, canvas, body, form);
-        }
-        ports
-    }
+    ports
 }
 
 /// Whether the scene shows the consumers' positions, or how far they may read.

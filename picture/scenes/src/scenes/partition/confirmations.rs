@@ -2,11 +2,12 @@
 
 use super::lane::LaneAreas;
 use super::ports::TOKEN_WIDTH;
-use super::records::Window;
+
 use super::{shows_election, shows_isr};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::landmarks::Landmark;
+use crate::parts::strip::Strip;
 use crate::parts::tally;
 use crate::picture::layout::{extent, radius, space};
 use crate::picture::{Layer, Paint, Shape};
@@ -90,11 +91,11 @@ impl Confirmations {
     }
 
     /// Draws it just below its record, or with that record's offset if the log has scrolled past it.
-    pub(super) fn draw_in_lane(&self, canvas: &mut Canvas<'_>, lane: &LaneAreas, window: Window) -> Rect {
+    pub(super) fn draw_in_lane(&self, canvas: &mut Canvas<'_>, lane: &LaneAreas, strip: Strip) -> Rect {
         let mut line = Rect { y: lane.shelf.bottom() + 1.0, h: HEIGHT, ..lane.records };
         // The leader's slot reaches below its shelf.
         line.cut_left((lane.slot_end() + space::HAIR - line.x).max(0.0));
-        self.draw(canvas, line, window.shows(self.offset).then(|| window.cell(self.offset, line)))
+        self.draw(canvas, line, strip.shows(self.offset).then(|| strip.cell(self.offset, line)))
     }
 
     /// The long title if it fits, because bare numbers below a log could be read as offsets, or as confirmations.

@@ -10,7 +10,7 @@
 //!
 //! Several cards in one corner form steps, so that the wire of each passes the others.
 
-use super::cards::{Cards, Stack};
+use super::cards::{self, Cards, Entry};
 use super::lane::has_long_drawn_log;
 use super::plan::Plan;
 use super::ports::{Port, TOKEN_WIDTH};
@@ -18,9 +18,7 @@ use super::wiring::{Trunk, Wiring};
 use super::{control, heading, replicas, ring, wires};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::card::CardForm;
-use crate::picture::layout::{THREE_COLUMNS, Viewport, space};
-use crate::picture::place::Place;
+use crate::picture::layout::{Stack, THREE_COLUMNS, Viewport, space};
 use crate::scenes::control::{ControlPlane, DrawnRing};
 use kraftscope_core::view::PartitionView;
 use kraftscope_words::Sign;
@@ -47,10 +45,9 @@ const MAX_LANE_WIDTH: f64 = 1020.0;
 /// A ring takes width from the lanes down to the first of these, and the labels beside it down to the second.
 const MIN_LANE_WIDTH: f64 = 385.0;
 const AMPLE_LANE_WIDTH: f64 = 660.0;
-/// The least and the greatest distance between a ring and the lanes. ZooKeeper mode has its controller's wires there.
+/// The least and the greatest distance between a ring and the lanes.
 const MIN_FAN: f64 = 40.0;
-const MIN_FAN_WITH_TRUNK: f64 = 72.0;
-const MAX_FAN: f64 = 140.0;
+const MAX_FAN: f64 = 110.0;
 
 /// The widths of the three columns.
 #[derive(Clone, Copy)]
@@ -68,7 +65,7 @@ impl Columns {
             None if cards.control.is_empty() => space::LOOSE,
             None => control_width(scene),
         };
-        if is_slim(scene) || cards.ring.is_some() {
+        if is_slim(scene) {
             // There are no labels to take the room from, and the inner card's wires would cross the lanes.
             left += cards.control.len().saturating_sub(1) as f64 * STEP;
         }
@@ -81,12 +78,10 @@ impl Columns {
 /// The widths of a ring, and of the fan of wires between it and the lanes.
 fn ring_widths(scene: &Scene<'_, '_>, ring: ControlPlane) -> [f64; 2] {
     let free = Viewport::of(scene.stage).content_width() - CARD_WIDTH - space::LOOSE;
-    let least = if ring.place == Place::ZooKeeper { MIN_FAN_WITH_TRUNK } else { MIN_FAN };
-    let mut widths = ring.widths().iter().copied();
-    let smallest = widths.clone().fold(f64::MAX, f64::min);
-    let width = widths.find(|width| free - width - least >= MIN_LANE_WIDTH).unwrap_or(smallest);
-    let most = if scene.shows(Sign::Sessions) { MAX_FAN } else { least };
-    [width, (free - width - AMPLE_LANE_WIDTH).clamp(least, most)]
+    let width =
+        ring.width(|width| free - width - MIN_FAN >= MIN_LANE_WIDTH).unwrap_or(ControlPlane::LEAST_WIDTHS[1]);
+    let most = if scene.shows(Sign::Sessions) { MAX_FAN } else { MIN_FAN };
+    [width, (free - width - AMPLE_LANE_WIDTH).clamp(MIN_FAN, most)]
 }
 
 /// A former controller takes its room from the labels, so that the lanes hold still.
@@ -112,7 +107,6 @@ pub(super) fn is_slim(scene: &Scene<'_, '_>) -> bool {
 /// How far the controller's card reaches over the heads of the lanes.
 pub(super) fn overhang(scene: &Scene<'_, '_>) -> f64 {
     let width = match ring(scene) {
-        Some(ring) if ring.place == Place::ZooKeeper => ring_widths(scene, ring)[1],
         Some(ring) => ring_widths(scene, ring).iter().sum(),
         None if scene.shows(Sign::Controller) => control_width(scene),
         None => CONTROL_CARD_WIDTH,
@@ -186,8 +180,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
         control_zone
             .cut_top((left.y + plan.density.controller.height(canvas.fonts) - control_zone.y).max(0.0));
     }
-    let has_trunks = ring.is_none() || !cards.control.is_empty();
-    control_zone.cut_left(if has_trunks { TRUNK_WIDTH.min(left.w) } else { space::TIGHT });
+    control_zone.cut_left(if ring.is_none() { TRUNK_WIDTH.min(left.w) } else { space::TIGHT });
     control_zone.cut_right(space::HAIR);
     if !cards.lower_control.is_empty() {
         canvas.footer.cut_left(lower_left.right() + space::TIGHT - canvas.footer.x);
@@ -227,25 +220,26 @@ fn draw_ring(
 ) -> DrawnRing {
     let mut column = left.cut_left(ring_widths(scene, ring)[0]);
     column.cut_bottom(canvas.footer.h + space::HAIR);
-    // ZooKeeper's heading leaves the corner's width to the controller.
-    let (form, width) = match ring.place {
-        Place::ZooKeeper => (CardForm::Low(3), column.w + PASSING - space::HAIR),
-        _ => (plan.density.controller, column.w.max(CONTROL_CARD_WIDTH)),
-    };
-    let heading = Rect { w: width, ..column.cut_top(form.height(canvas.fonts)) };
+    let form = plan.density.controller;
+    let heading = Rect { w: column.w.max(CONTROL_CARD_WIDTH), ..column.cut_top(form.height(canvas.fonts)) };
     ring.heading(scene, control::ring_facts(scene, canvas, row)).draw(scene, canvas, heading, form);
     ring.draw_ring(scene, canvas, column, 1.0)
 }
 
 /// The part of a column that its cards and the footer leave free.
-fn between(canvas: &Canvas<'_>, mut column: Rect, upper: &Stack<'_>, lower: &Stack<'_>) -> Rect {
+fn between(
+    canvas: &Canvas<'_>,
+    mut column: Rect,
+    upper: &Stack<Entry<'_>>,
+    lower: &Stack<Entry<'_>>,
+) -> Rect {
     column.cut_top(upper.height() + space::TIGHT);
     column.cut_bottom(canvas.footer.h.max(lower.height() + space::TIGHT));
     column
 }
 
 struct Corner<'c> {
-    stack: &'c Stack<'c>,
+    stack: &'c Stack<Entry<'c>>,
     column: Rect,
     is_upper: bool,
     is_left: bool,
@@ -263,7 +257,7 @@ impl Corner<'_> {
         let inner_side = f64::from(u8::from(self.is_upper));
         let free_from = whole.at(0.5, inner_side).y;
         let mut areas = self.stack.cut_from(&mut whole);
-        for (index, area) in areas.iter_mut().enumerate() {
+        for (index, (_, area)) in areas.iter_mut().enumerate() {
             let depth = if self.is_upper { index } else { self.stack.len() - 1 - index };
             if self.is_left {
                 area.x += depth as f64 * STEP;
@@ -271,7 +265,7 @@ impl Corner<'_> {
                 area.cut_right(depth as f64 * STEP);
             }
         }
-        let ports = self.stack.draw(scene, canvas, &areas);
+        let ports = cards::draw(scene, canvas, areas);
         let figures = &canvas.figures[canvas.figures.len() - ports.len()..];
         let trunks = figures.iter().map(|figure| Trunk {
             start: figure.area.at(0.5, inner_side),

@@ -52,10 +52,9 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
         Rect::around(area.middle(), area.w, plan.lanes_height()),
     );
     let lane_count = ports.len();
-    let mut clients = cards.producers.draw(scene, canvas, &cards.producers.cut_from(&mut column));
-    let lower = cards.consumers.cut_from(&mut column.cut_bottom(cards.consumers.height()));
-    clients.extend(cards.consumers.draw(scene, canvas, &lower));
-    for client in clients {
+    let mut placed = cards.producers.cut_from(&mut column);
+    placed.extend(cards.consumers.cut_from(&mut column.cut_bottom(cards.consumers.height())));
+    for client in super::cards::draw(scene, canvas, placed) {
         ports.push(Port { area: canvas.figure(client.place).unwrap_or(client.area), ..client });
     }
     canvas.tracks = Rc::new(Fan { ports, lane_count, zone });

@@ -3,13 +3,14 @@
 use super::corners::{overhang, title_indent};
 use super::density::Density;
 use super::isr::{Isr, on_paper};
-use super::records::{self, Window};
+use super::records;
 use super::{marks, shows_election, shows_isr};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::card;
 use crate::parts::landmarks::Landmark;
 use crate::parts::slots::Align;
+use crate::parts::strip::Strip;
 use crate::picture::layout::{Viewport, line_height, space};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -22,12 +23,13 @@ use kraftscope_core::view::PartitionView;
 const NAME_SHARE: f64 = 0.35;
 /// The room for the longest title of the ISR.
 const ISR_TITLE_WIDTH: f64 = 200.0;
+const PLAIN_TITLE_WIDTH: f64 = 76.0;
 
 /// The heading of one partition.
 pub(super) struct Heading<'h> {
     pub(super) row: &'h PartitionView,
     pub(super) density: Density,
-    pub(super) window: Window,
+    pub(super) strip: Strip,
     pub(super) area: Rect,
     pub(super) isr: &'h Isr<'h>,
 }
@@ -45,12 +47,12 @@ impl Heading<'_> {
     fn draw_wide(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
         let fonts = canvas.fonts;
         let place = Place::Partition(self.row.partition);
-        let head_width = self.window.left() - self.area.x - space::LOOSE;
+        let head_width = self.strip.left - self.area.x - space::LOOSE;
         let mut area = self.area;
         let mut top = area.cut_top(self.density.pill);
         top.cut_left(overhang(scene) + space::HAIR);
         let ruler = area.cut_bottom(self.density.ruler);
-        records::ruler(scene, canvas, self.row, self.window, ruler);
+        records::ruler(scene, canvas, self.row, self.strip, ruler);
         area.cut_left(title_indent(scene));
         self.name(canvas, &mut area, head_width, fonts.text);
         let mut slot = area;
@@ -62,7 +64,7 @@ impl Heading<'_> {
         }
         canvas.reserve_slot(place, slot, Align::Left);
         if let Some(text) = self.watermark_text(scene, canvas, top.w) {
-            let x = self.window.boundary(high_watermark(self.row));
+            let x = self.strip.boundary(high_watermark(self.row));
             let last = self.isr.last_member().map(|lane| lane.areas);
             let last = last.filter(|lane| shows_election(scene) && lane.line_below().is_some());
             let bottom = last.map_or(self.bottom(), |lane| lane.shelf.bottom() + space::TIGHT);
@@ -86,15 +88,17 @@ impl Heading<'_> {
         let pill_line = area.cut_top(self.density.pill);
         self.name(canvas, &mut line, area.w * NAME_SHARE, fonts.text);
         canvas.reserve_slot(place, line, Align::Left);
-        records::ruler(scene, canvas, self.row, self.window, area);
+        records::ruler(scene, canvas, self.row, self.strip, area);
         let mut idle = Vec::new();
         if let Some(text) = self.watermark_text(scene, canvas, area.w) {
-            let x = self.window.boundary(high_watermark(self.row));
+            let x = self.strip.boundary(high_watermark(self.row));
             let mut shapes = vec![marks::vertical(x, area.y, area.bottom(), Paint::Ink)];
             if self.density.pill > 0.0 {
                 shapes.extend(pill(self.row, canvas, &text, x, pill_line));
             } else {
-                let end = line.cut_right(pill_width(canvas, &text));
+                // The first screen has a short title, which lets the pill stay above its line.
+                let room = if scene.stage.is_plain() { line.w - PLAIN_TITLE_WIDTH } else { 0.0 };
+                let end = line.cut_right(pill_width(canvas, &text).max(room));
                 idle.extend(pill(
                     self.row,
                     canvas,

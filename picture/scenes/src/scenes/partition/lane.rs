@@ -12,12 +12,13 @@
 use super::confirmations;
 use super::density::Density;
 use super::ports::Port;
-use super::records::{SQUEEZED_PITCH, Window};
+use super::records::{self, SQUEEZED_PITCH};
 use super::shows_election;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::{self, Fact};
 use crate::parts::slots::Align;
+use crate::parts::strip::Strip;
 use crate::parts::{card, figure, sites};
 use crate::picture::layout::{Fonts, Viewport, line_height, space};
 use crate::picture::place::Place;
@@ -325,10 +326,10 @@ impl LaneStyle {
 
 impl LaneAreas {
     /// Its port, for a log that ends at this offset.
-    pub(super) fn port(&self, place: Place, window: Window, end: Offset) -> Port {
+    pub(super) fn port(&self, place: Place, strip: Strip, end: Offset) -> Port {
         let area = Rect { x: self.body.x, w: self.body.w, ..self.records };
         let left = Point::new(area.x, self.figure.middle().y);
-        Port { place, area, left, open_end: Some(window.free_cell(end, self.records)) }
+        Port { place, area, left, open_end: Some(records::free_cell(strip, end, self.records)) }
     }
 
     /// The square of its ring. A header gives it up if the name needs the space.

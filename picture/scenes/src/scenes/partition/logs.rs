@@ -3,7 +3,7 @@
 use super::lane::{Head, LaneAreas};
 use super::plan::Plan;
 use super::ports::Port;
-use super::records::{self, Window};
+use super::records;
 use super::{marks, shows_isr};
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Anchor, Canvas, Scene};
@@ -35,18 +35,18 @@ pub(super) fn draw(
         let Some(copy) = row.shown() else { continue };
         let place = Place::replica(row.partition, copy.broker);
         let log = &framed(scene.framing, row).shown().unwrap_or(copy).log;
-        let window = Window::new(canvas, lane.records, log.start, log.end).with_pin(scene, row);
+        let strip = records::strip(canvas, lane.records, log.start, log.end).with_pin(scene, row.partition);
         canvas.alias(Place::Partition(row.partition), place);
         canvas.alias(copy.broker, place);
-        ports.push(lane.port(place, window, copy.log.end));
+        ports.push(lane.port(place, strip, copy.log.end));
         head(scene, canvas, row, copy, &lane);
         if !scene.is_peer(copy.broker) {
             canvas.mention(place, |canvas| canvas.stage.count("log-end", copy.log.end));
         }
-        records::ruler(scene, canvas, row, window, lane.ruler);
-        records::draw(scene, canvas, row, copy, &lane, window);
+        records::ruler(scene, canvas, row, strip, lane.ruler);
+        records::draw(scene, canvas, row, copy, &lane, strip);
         if let Some(stable) = copy.log.last_stable.filter(|stable| *stable < copy.log.end) {
-            last_stable_offset(canvas, place, &lane, window.boundary(stable));
+            last_stable_offset(canvas, place, &lane, strip.boundary(stable));
             canvas.explain(place, |canvas| format!("{} {stable}", canvas.stage.text("lso")));
         }
         gauges::draw(scene, canvas, row.partition, copy.broker, lane.gauges);

@@ -1,10 +1,11 @@
 //! The offsets that decide what happens to a replica, as marks in its lane.
 
 use super::lane::LaneAreas;
-use super::records::Window;
+
 use super::{names_log_ends, shows_isr};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::strip::Strip;
 use crate::picture::layout::{space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::state::partitions::{crowned, high_watermark};
@@ -53,14 +54,14 @@ pub(super) fn name_sides(
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
     lane: &LaneAreas,
-    window: Window,
+    strip: Strip,
 ) -> Option<f64> {
     if !is_watermark_drawn(scene, row) || is_watermark_lagging(row) {
         return None;
     }
     let line = lane.line_below()?;
     let size = canvas.fonts.small;
-    let at = Point::new(window.boundary(high_watermark(row)), line.middle().y + 1.0);
+    let at = Point::new(strip.boundary(high_watermark(row)), line.middle().y + 1.0);
     let [left, right] = [true, false].map(|is_committed| canvas.stage.commit_state(is_committed));
     let left = Shape::text(at.by(-space::NORMAL, 0.0), left, size, Paint::Ink).bold().aligned(1.0);
     let right = Shape::text(at.by(space::NORMAL, 0.0), right, size, Paint::Quiet);
@@ -96,18 +97,18 @@ pub(super) fn draw(
     row: &PartitionView,
     copy: &ReplicaView,
     lane: &LaneAreas,
-    window: Window,
+    strip: Strip,
 ) {
     let owner = Some(copy.broker);
     let bottom = lane.records.bottom();
     if let Some(own) = own_high_watermark(scene, row, copy) {
-        let line = vertical(window.boundary(own), lane.records.y, bottom, Paint::Blue).dashed();
+        let line = vertical(strip.boundary(own), lane.records.y, bottom, Paint::Blue).dashed();
         canvas.add(format!("own hw {}", copy.broker), Layer::Marker, owner, vec![line]);
         canvas.explain(copy.broker, |canvas| canvas.stage.count("say.own-hw", own));
     }
     if let Some(first) = first_unflushed(scene, row, copy) {
-        let start = Point::new(window.boundary(first), bottom + 1.0);
-        let bar = Rect::spanning(start, Point::new(window.boundary(copy.log.end), start.y + stroke::THICK));
+        let start = Point::new(strip.boundary(first), bottom + 1.0);
+        let bar = Rect::spanning(start, Point::new(strip.boundary(copy.log.end), start.y + stroke::THICK));
         canvas.add(
             format!("unflushed {}", copy.broker),
             Layer::Note,

@@ -31,6 +31,7 @@ use super::control::ControlPlane;
 use crate::RecordLabel;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::split;
 use crate::picture::layout::space;
 use gutter::SharedTrack;
 use kraftscope_core::beats::Subject;
@@ -75,30 +76,29 @@ fn draw_column(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'_>, 
         ports.push(Port::of_card(ring.place, Rect::around(drawn.port, 0.0, 0.0)));
         drawn.wires
     });
-    let upper = [&cards.control, &cards.producers].map(|stack| (stack, stack.cut_from(&mut area)));
+    let mut placed = cards.control.cut_from(&mut area);
+    placed.extend(cards.producers.cut_from(&mut area));
     let lanes = area.cut_top(plan.lanes_height());
     match rows.first() {
         Some(row) if scene.partition.is_some() => replicas::draw(scene, canvas, &mut ports, plan, row, lanes),
         _ => logs::draw(scene, canvas, &mut ports, plan, rows, lanes),
     }
-    let lower = cards.consumers.cut_from(&mut area.cut_bottom(cards.consumers.height()));
-    for (stack, areas) in upper.into_iter().chain([(&cards.consumers, lower)]) {
-        ports.extend(stack.draw(scene, canvas, &areas));
-    }
+    placed.extend(cards.consumers.cut_from(&mut area.cut_bottom(cards.consumers.height())));
+    ports.extend(cards::draw(scene, canvas, placed));
     canvas.tracks = Rc::new(SharedTrack { x, ports });
     if let Some(wires) = ring {
         wires.join(canvas);
     }
 }
 
-/// The control plane, if it is drawn as a ring. A lesson needs only the active controller.
+/// The control plane, if it is drawn as a ring. A close-up needs only the active controller, unless the network is split.
 fn ring(scene: &Scene<'_, '_>) -> Option<ControlPlane> {
     let stage = scene.stage;
-    let is_whole = stage.subject == Subject::Cluster || (stage.is_plain() && scene.shows(Sign::Controller));
-    // Beside both ZooKeeper's ring and the wires of its controller, slim lanes would have three records.
-    let is_crowded = scene.view.ensemble.is_some() && !scene.is_narrow() && corners::is_slim(scene);
-    let has_room = !is_crowded && !stage.is_bare();
-    if is_whole && has_room && !stage.hidden.contains(&Sign::Controller) {
+    let is_kraft = scene.view.ensemble.is_none() && scene.belief.is_none();
+    let is_split = is_kraft && stage.hidden.is_empty() && split::of_cluster(scene.view).is_some();
+    let is_whole = stage.subject == Subject::Cluster
+        || ((stage.is_plain() || is_split) && scene.shows(Sign::Controller));
+    if is_whole && !stage.is_bare() && !stage.hidden.contains(&Sign::Controller) {
         ControlPlane::of(scene)
     } else {
         None

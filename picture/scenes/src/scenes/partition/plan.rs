@@ -7,7 +7,7 @@ use super::lane::LaneStyle;
 use super::{brokers, confirmations, fan, heading, majority, names_epochs, shows_election, shows_isr};
 use crate::parts::canvas::Scene;
 use crate::parts::{gauges, tier};
-use crate::picture::layout::{Viewport, extent, space};
+use crate::picture::layout::{Viewport, extent, fitting_or_last, space};
 use kraftscope_core::view::PartitionView;
 use kraftscope_words::Sign;
 
@@ -32,17 +32,13 @@ impl<'v> Plan<'v> {
     ) -> Plan<'v> {
         let room = Viewport::of(scene.stage).content_height();
         let densities = if scene.is_narrow() { density::NARROW } else { density::WIDE };
-        let mut plan = Plan::measure(scene, rows, partition, densities[0]);
-        for &density in &densities[1..] {
-            if plan.height(scene) <= room {
-                break;
-            }
-            let tighter = Plan::measure(scene, rows, partition, density);
-            // The offsets go only if that keeps the picture from scrolling.
-            if density.ruler > 0.0 || tighter.height(scene) <= room {
-                plan = tighter;
-            }
-        }
+        // The offsets go only if that keeps the picture from scrolling, so the last resort has them.
+        let last_resort = densities.iter().rfind(|density| density.ruler > 0.0);
+        let plans = densities
+            .iter()
+            .chain(last_resort)
+            .map(|density| Plan::measure(scene, rows, partition, *density));
+        let mut plan = fitting_or_last(plans, room, |plan| plan.height(scene));
         plan.lane.stretch((room - plan.column_height(scene)).max(0.0) / plan.lane_count.max(1) as f64);
         plan
     }

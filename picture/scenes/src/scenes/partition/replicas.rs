@@ -6,7 +6,7 @@ use super::isr::{Isr, Lane, is_eligible, is_outside};
 use super::lane::{Head, LaneAreas};
 use super::plan::Plan;
 use super::ports::Port;
-use super::records::{self, Window};
+use super::records;
 use super::timer::Member;
 use super::{brokers, corners, majority, marks, names_epochs, shows_election, shows_isr, status};
 use crate::geometry::Rect;
@@ -14,6 +14,7 @@ use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::Fact;
 use crate::parts::figure::{self, Figure, Rank};
 use crate::parts::landmarks::Landmark;
+use crate::parts::strip::Strip;
 use crate::parts::voter::{self, Voter};
 use crate::parts::{self, election, gauges, ground, second_hand, split, tier};
 use crate::picture::layout::{Viewport, space};
@@ -57,8 +58,8 @@ pub(super) fn draw(
     let has_epochs = names_epochs(scene) && cells.any(|cell| cell.epoch.0 > 0);
     let isr = arrange(scene, canvas, plan, row, &mut area, has_epochs);
     let Some(first) = isr.lanes.first() else { return };
-    let window = window(scene, canvas, row, &first.areas);
-    Heading { row, density, window, area: heading, isr: &isr }.draw(scene, canvas);
+    let strip = strip(scene, canvas, row, &first.areas);
+    Heading { row, density, strip, area: heading, isr: &isr }.draw(scene, canvas);
     isr.draw_second_title(scene, canvas);
     let last_inside = isr.last_member().map(|lane| lane.broker);
 
@@ -67,7 +68,7 @@ pub(super) fn draw(
     split::tear_stack(canvas, scene.view, &stack, density.gap);
     for Lane { broker, copy, areas: lane, .. } in &isr.lanes {
         let Some(copy) = *copy else {
-            ports.extend(spare(scene, canvas, *broker, lane, window));
+            ports.extend(spare(scene, canvas, *broker, lane, strip));
             continue;
         };
         let mut facts = status::facts(scene, canvas, row, copy);
@@ -90,11 +91,11 @@ pub(super) fn draw(
         }
         // The details end before whatever else is below the shelf.
         let is_crossed = scene.shows(Sign::HighWatermark) && Some(copy.broker) <= last_inside;
-        let mut limit = if is_crossed { window.boundary(high_watermark(row)) } else { lane.shelf.right() };
+        let mut limit = if is_crossed { strip.boundary(high_watermark(row)) } else { lane.shelf.right() };
         let mut resumes = limit;
         match Confirmations::of(scene, row, copy) {
             Some(tally) if plan.lane.tally > 0.0 => {
-                let board = tally.draw_in_lane(canvas, lane, window);
+                let board = tally.draw_in_lane(canvas, lane, strip);
                 limit = limit.min(board.x);
                 resumes = resumes.max(board.right());
                 has_tally_on_record = true;
@@ -105,7 +106,7 @@ pub(super) fn draw(
             Some(_) if scene.belief.is_none() => facts.extend(status::awaited(canvas, copy)),
             // A Raft group's pill says the same, and its votes are right below.
             None if last_inside == Some(copy.broker) && !shows_election(scene) => {
-                if let Some(start) = marks::name_sides(scene, canvas, row, lane, window) {
+                if let Some(start) = marks::name_sides(scene, canvas, row, lane, strip) {
                     limit = start;
                     resumes = lane.shelf.right();
                 }
@@ -125,12 +126,12 @@ pub(super) fn draw(
         };
         let tag = is_eligible(scene, row, copy).then_some(row.partition);
         head(scene, canvas, (copy.broker, copy.health), tag, *lane, own, member);
-        ports.push(lane.port(copy.broker.into(), window, copy.log.end));
-        records::draw(scene, canvas, row, copy, lane, window);
+        ports.push(lane.port(copy.broker.into(), strip, copy.log.end));
+        records::draw(scene, canvas, row, copy, lane, strip);
         if let Some(line) = lane.notes {
-            records::epochs(scene, canvas, row, copy, line, window);
+            records::epochs(scene, canvas, row, copy, line, strip);
         }
-        marks::draw(scene, canvas, row, copy, lane, window);
+        marks::draw(scene, canvas, row, copy, lane, strip);
         gauges::draw(scene, canvas, row.partition, copy.broker, lane.gauges);
     }
     if shows_election(scene) {
@@ -189,7 +190,7 @@ fn spare(
     canvas: &mut Canvas<'_>,
     id: NodeId,
     lane: &LaneAreas,
-    window: Window,
+    strip: Strip,
 ) -> Option<Port> {
     let broker = scene.view.brokers.iter().find(|broker| broker.id == id)?;
     let facts = status::of_spare(scene, canvas, broker);
@@ -197,10 +198,10 @@ fn spare(
     canvas.anchor(id, lane.body, &facts.iter().map(|fact| fact.text.as_str()).collect::<Vec<_>>());
     ground::band(canvas, id, lane.band(), false);
     // The high watermark may pass it.
-    let limit = window.left() - space::NORMAL;
+    let limit = strip.left - space::NORMAL;
     let own = Head { place: id.into(), name: canvas.name(id), badge_width: 0.0, facts, limit, refuge: None };
     head(scene, canvas, (id, broker.health), None, *lane, own, None);
-    Some(Port { open_end: None, ..lane.port(id.into(), window, Offset(0)) })
+    Some(Port { open_end: None, ..lane.port(id.into(), strip, Offset(0)) })
 }
 
 /// The members of a Raft group. One whose log directory is offline takes no part.
@@ -216,28 +217,29 @@ fn voters<'v>(scene: &Scene<'_, 'v>, row: &PartitionView) -> Vec<Voter<'v>> {
 }
 
 /// The offsets that all lanes show.
-fn window(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane: &LaneAreas) -> Window {
+fn strip(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane: &LaneAreas) -> Strip {
     let extent = |row: &PartitionView| {
         let logs = row.copies.iter().map(|copy| &copy.log).filter(|log| second_hand::is_known(log));
         [logs.clone().map(|log| log.log_start()).min(), logs.map(|log| log.end).max()]
             .map(Option::unwrap_or_default)
     };
     let [start, end] = extent(framed(scene.framing, row));
-    let window = Window::new(canvas, lane.records, start, end);
+    let strip = records::strip(canvas, lane.records, start, end);
     let [own_start, own_end] = extent(row);
     // To make room for a long backlog, all logs would first be emptied, as if they were lost.
-    if !scene.is_after && own_start < own_end && own_end < end && !window.shows(Offset(own_end.0 - 1)) {
-        return Window::new(canvas, lane.records, own_start, own_end).with_pin(scene, row);
+    if !scene.is_after && own_start < own_end && own_end < end && !strip.shows(Offset(own_end.0 - 1)) {
+        // The free cell is where the last record of the backlog will be.
+        return records::strip(canvas, lane.records, own_start, own_end.next())
+            .with_pin(scene, row.partition);
     }
     // The long tail of a deposed leader must not push its successor's records out of view.
     let leader =
         framed(scene.framing, row).copies.iter().find(|copy| copy.is_true_leader && scene.belief.is_none());
-    let hidden_end = leader.map(|leader| leader.log.end).filter(|end| *end < window.first());
-    let window =
-        hidden_end.map_or(window, |end| window.including(Offset(end.0.saturating_sub(LEADER_RECORDS))));
-    let pinned = window.with_pin(scene, row);
+    let hidden_end = leader.map(|leader| leader.log.end).filter(|end| *end < Offset(strip.first));
+    let strip = hidden_end.map_or(strip, |end| strip.including(Offset(end.0.saturating_sub(LEADER_RECORDS))));
+    let pinned = strip.with_pin(scene, row.partition);
     match confirmed_record(scene, row) {
-        Some(offset) if !pinned.shows(offset) => window.including(offset),
+        Some(offset) if !pinned.shows(offset) => strip.including(offset),
         _ => pinned,
     }
 }

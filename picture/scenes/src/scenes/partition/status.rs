@@ -3,6 +3,7 @@
 use super::{marks, names_log_ends, shows_election, shows_isr};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::Fact;
+use crate::parts::figure::controller_role;
 use crate::parts::{self, gauges, second_hand, sites};
 use crate::picture::Paint;
 use crate::state::network;
@@ -26,6 +27,7 @@ pub(super) fn facts(
     if !(scene.shows(Sign::Sessions) && scene.belief.is_some_and(|belief| belief.has_sessions)) {
         facts.extend(scene.age(copy.broker));
     }
+    facts.extend(controller_role(scene, copy.broker));
     if scene.belief.is_some() {
         facts.extend(awaited(canvas, copy));
     }
@@ -71,6 +73,7 @@ pub(super) fn of_spare(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, broker: &Brok
     let mut facts = Vec::from_iter(parts::broker_label(canvas, broker.id, broker.health).map(Fact::from));
     facts.extend(is_fenced(scene, broker.id).then(|| problem(fencing_key(scene))));
     facts.extend(network::is_isolated(scene.view, broker.id).then(|| problem("no-network")));
+    facts.extend(controller_role(scene, broker.id));
     facts.push(Fact::new(stage.text("meta.no-replica"), Paint::Quiet));
     facts
 }

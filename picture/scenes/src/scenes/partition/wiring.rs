@@ -186,10 +186,6 @@ impl Tracks for Wiring {
                 };
                 (path, [hidden(trunk) - 1.0, 0.0])
             }
-            Wire::Cards { upper, lower } if lower.is_level => {
-                let corner = Point::new(upper.start.x, lower.start.y);
-                (Curve::bends(&[upper.start, corner, lower.start]), [hidden(upper), 0.0])
-            }
             Wire::Cards { upper, lower } => {
                 (Curve::upright(upper.start, lower.start), [hidden(upper), hidden(lower)])
             }

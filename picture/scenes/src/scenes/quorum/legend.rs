@@ -1,8 +1,9 @@
 //! Names the log, and explains its records as far as there is room.
 
-use super::logs::{self, record_box};
+use super::logs;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::record_body;
 use crate::parts::voter::Voter;
 use crate::picture::layout::space;
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -39,7 +40,8 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voters: &[Vot
     let watermark = has_watermark.then(|| explain(stage.text("hw.name"), space::LOOSE)).flatten();
     shapes.extend(watermark.map(|at| logs::watermark(at.by(0.0, -size / 2.0), size)));
     if let Some(at) = swatch {
-        shapes.extend(record_box(Rect::around(at, SWATCH_WIDTH, size), canvas.palette.colour(epoch), false));
+        let fill = Paint::Record(canvas.palette.colour(epoch));
+        shapes.extend(record_body(Rect::around(at, SWATCH_WIDTH, size), fill, false));
     }
     canvas.add("legend", Layer::Note, None, shapes);
     canvas.omit();

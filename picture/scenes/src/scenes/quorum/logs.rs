@@ -1,7 +1,7 @@
 //! The voters' logs, aligned by offset. A record shows its epoch, because that is what an election compares, and a
 //! metadata record also says what it decides.
 
-use super::columns::{self, Column, Widths};
+use super::columns::{self, Column};
 use super::notes::Focus;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
@@ -27,6 +27,14 @@ const FOLD_WIDTH: f64 = 3.4;
 /// Three dots, and their width.
 const DOTS: &str = "M-6-1h2v2h-2zM-1-1h2v2h-2zM4-1h2v2h-2z";
 const DOTS_WIDTH: f64 = 12.0;
+
+/// The widths that columns are chosen for.
+#[derive(Clone, Copy)]
+struct Widths {
+    total: f64,
+    record: f64,
+    min_record: f64,
+}
 
 pub(super) struct Logs<'l> {
     pub(super) scene: &'l Scene<'l, 'l>,
@@ -54,7 +62,7 @@ impl Logs<'_> {
         };
         let required = self.required_offsets(&earlier);
         let columns = match self.scene.partition {
-            Some(_) => columns::choose(&required, widths),
+            Some(_) => numbered_columns(required, widths),
             None => self.named_columns(canvas, required, widths, first_line.h),
         };
         draw_ruler(canvas, &columns, Rect { x: first_line.x, ..ruler });
@@ -83,7 +91,7 @@ impl Logs<'_> {
         Some(metadata::changes(self.scene.stage, self.scene.machines, id, offsets).next()?.text)
     }
 
-    /// The columns of the metadata log: the required records, and then the latest decisions. No-ops are folded.
+    /// The columns of the metadata log: the required records, and then the latest decisions. No-ops and bookkeeping are folded.
     fn named_columns(
         &self,
         canvas: &Canvas<'_>,
@@ -96,7 +104,8 @@ impl Logs<'_> {
         let of_voter =
             |voter: &Voter<'_>| metadata::changes(canvas.stage, self.scene.machines, voter.id, all.clone());
         let decisions: Vec<_> = self.voters.iter().flat_map(of_voter).collect();
-        let mut latest = distinct(decisions.iter().map(|record| record.offset.0));
+        let mut latest =
+            distinct(decisions.iter().filter(|record| !record.is_minor).map(|record| record.offset.0));
         latest.order();
         let required = offsets.len();
         offsets.extend(latest.into_iter().rev());
@@ -109,7 +118,7 @@ impl Logs<'_> {
         };
         let fold = if canvas.narrow { space::WIDE } else { FOLD_WIDTH * size };
         let mut wanted: Vec<(u64, f64)> = offsets.into_iter().map(|offset| (offset, width(offset))).collect();
-        let columns = columns::named(&wanted, widths.total, fold);
+        let columns = columns::choose(&wanted, widths.total, fold);
         let is_shown =
             |offset: u64| columns.iter().any(|column| !column.is_fold && column.offsets.start == offset);
         if wanted[..required].iter().all(|(offset, _)| is_shown(*offset)) {
@@ -119,7 +128,7 @@ impl Logs<'_> {
         wanted.truncate(required);
         wanted.iter_mut().skip(1).for_each(|record| record.1 = widths.min_record);
         wanted[0].1 = wanted[0].1.min(widths.total / 2.0);
-        columns::named(&wanted, widths.total, space::LOOSE)
+        columns::choose(&wanted, widths.total, space::LOOSE)
     }
 
     /// The high watermark that a voter knows, unless it is among folded records.
@@ -192,14 +201,13 @@ impl Logs<'_> {
         };
         let area = area.inset(space::HAIR, 0.0);
         let is_committed = !is_removed && voter.has_committed(offset, self.voters);
-        let mut shapes = record_box(area, canvas.palette.colour(epoch), is_committed);
+        let mut shapes =
+            Vec::from(parts::record_body(area, Paint::Record(canvas.palette.colour(epoch)), is_committed));
         if voter.health == Health::Down && !canvas.is_drawn {
             shapes[0].fill = Paint::Line;
         }
         if is_removed {
-            shapes[0].fill = Paint::BadBed;
-            shapes[1] =
-                Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Bad, stroke::THIN).dashed();
+            shapes = vec![parts::empty_outline(area)];
         } else if is_committed && self.scene.belief.is_none() && voter.is_overruled(offset, self.voters) {
             shapes[0].stroke = (Paint::Bad, stroke::MEDIUM);
         }
@@ -228,6 +236,17 @@ impl Logs<'_> {
             canvas.add(format!("focus {id} {offset}"), Layer::Marker, Some(id), vec![frame]);
         }
     }
+}
+
+/// The columns of a partition's log: the `required` offsets, and then as many as fit before each of them.
+fn numbered_columns(required: Vec<u64>, widths: Widths) -> Vec<Column> {
+    let fold = if widths.total >= MIN_COLUMNS * widths.record { space::WIDE } else { space::NORMAL };
+    let folds = required.iter().filter(|offset| **offset > 0 && !required.contains(&(**offset - 1))).count();
+    let share = (widths.total - folds as f64 * fold) / required.len() as f64;
+    let width = share.floor().clamp(widths.min_record, widths.record);
+    let before = |distance| required.iter().filter_map(move |offset| offset.checked_sub(distance));
+    let wanted = (0..=u64::from(crate::CELLS)).flat_map(before).map(|offset| (offset, width));
+    columns::choose(&wanted.collect::<Vec<_>>(), widths.total, fold)
 }
 
 /// A lesson has its own words for a commit, and a point of view does not know the others' watermarks.
@@ -286,15 +305,6 @@ fn record_texts(
         .zip(rows)
         .map(|(text, row)| Shape::text(row.middle(), text, size, ink).bold().centred());
     [Shape::text(start.at(1.0, 0.5), epoch, size, ink).aligned(1.0)].into_iter().chain(texts).collect()
-}
-
-/// A record's ground and its hatching, which fades when the record is committed.
-pub(super) fn record_box(area: Rect, colour: u8, is_committed: bool) -> Vec<Shape> {
-    let hatching = Shape::rect(area, radius::RECORD, Paint::Hatch).edged(Paint::Blue, stroke::THIN);
-    vec![
-        Shape::rect(area, radius::RECORD, Paint::Record(colour)),
-        hatching.faded(if is_committed { 0.0 } else { 1.0 }),
-    ]
 }
 
 fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], line: Rect) {

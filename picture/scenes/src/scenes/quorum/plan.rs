@@ -14,6 +14,11 @@ const MAX_LONE_WIDTH: f64 = 900.0;
 /// The ring's part of a wide stage: usually, and beside the whole logs of a drawing.
 const RING_SHARE: f64 = 0.48;
 const DRAWN_RING_SHARE: f64 = 0.36;
+/// The logs of more than three voters get no more width than this.
+const AMPLE_LOG_WIDTH: f64 = 480.0;
+/// The ring names its voters from this width, and this much more for each.
+const NAMED_FROM: f64 = 460.0;
+const NAMED_STEP: f64 = 50.0;
 /// The heights of a ring on a wide stage and in a single column.
 const MIN_WIDE_RING: f64 = 200.0;
 const MIN_RING: f64 = 60.0;
@@ -107,10 +112,14 @@ impl Measure<'_> {
     }
 
     fn side_by_side(&self, mut area: Rect) -> Plan {
-        let share = if logs::is_drawn(self.scene) { DRAWN_RING_SHARE } else { RING_SHARE };
-        let ring = area.cut_left((area.w * share).floor());
+        let width = match logs::is_drawn(self.scene) {
+            true => area.w * DRAWN_RING_SHARE,
+            false if self.count <= 3 => area.w * RING_SHARE,
+            false => (area.w * RING_SHARE).max(area.w - AMPLE_LOG_WIDTH),
+        };
+        let ring = area.cut_left(width.floor());
         area.cut_left(space::WIDE);
-        self.with_rows(self.ring(ring, false), area)
+        self.with_rows(self.ring(ring, ring.w >= NAMED_FROM + self.count as f64 * NAMED_STEP), area)
     }
 
     /// The plan for the ring with the steps above it. A low area does without the steps.

@@ -20,6 +20,8 @@ pub(crate) struct NamedRecord {
     pub(crate) node: NodeId,
     pub(crate) offset: Offset,
     pub(crate) text: String,
+    /// Whether it is bookkeeping that no lesson on elections explains.
+    pub(crate) is_minor: bool,
 }
 
 impl MetadataTail {
@@ -47,7 +49,13 @@ pub(crate) fn changes(
     let machine = machines.iter().find(|machine| machine.node == node);
     let records = machine.into_iter().flat_map(|machine| machine.metadata.0.iter().rev());
     records.filter(move |(offset, _)| offsets.contains(offset)).filter_map(move |(offset, record)| {
-        Some(NamedRecord { node, offset: *offset, text: describe(stage, record)? })
+        let is_minor = matches!(
+            record,
+            MetadataRecord::ClearElr { .. }
+                | MetadataRecord::ProducerIds { .. }
+                | MetadataRecord::Config { .. }
+        );
+        Some(NamedRecord { node, offset: *offset, text: describe(stage, record)?, is_minor })
     })
 }
 

@@ -11,8 +11,9 @@ use crate::scenes::cluster::{Drawing, sites};
 /// The space between two areas, and around the rows within one.
 pub(super) const GAP: f64 = space::NORMAL;
 const PADDING: f64 = space::TIGHT;
-/// From this width, a site's remark is at the end of its title, and has this part of it.
+/// From these widths, a site's remark is at the end of its title, and has this part of it.
 const ONE_LINE: f64 = 640.0;
+const NARROW_ONE_LINE: f64 = 300.0;
 const REMARK_SHARE: f64 = 0.52;
 
 /// Further right, a title would be crossed by the gutters.
@@ -20,12 +21,15 @@ fn title_width(rows: &Rows) -> f64 {
     rows.column(0, rows.table).right() - rows.table.x - space::LOOSE
 }
 
+/// Whether a site's remark is at the end of its title. A phone is short of height, and has shorter words.
+fn has_one_line(rows: &Rows) -> bool {
+    title_width(rows) >= if rows.frame.is_narrow { NARROW_ONE_LINE } else { ONE_LINE }
+}
+
 /// The height that the group with this index needs besides its rows. A site's remark may need a line of its own.
 pub(super) fn overhead(rows: &Rows, state: &State<'_>, index: usize) -> f64 {
     match &state.racks[index] {
-        (_, brokers) if state.has_sites() && (brokers.is_empty() || title_width(rows) >= ONE_LINE) => {
-            TITLE + GAP
-        }
+        (_, brokers) if state.has_sites() && (brokers.is_empty() || has_one_line(rows)) => TITLE + GAP,
         _ if state.has_sites() => TITLE + sites::REMARK + GAP,
         (Some(_), _) => TITLE + GAP,
         (None, _) => 0.0,
@@ -39,10 +43,10 @@ pub(super) fn draw(rows: &Rows, state: &State<'_>, drawing: &mut Drawing<'_>, ar
         let mut title = lines.cut_top(TITLE);
         if let Some(site) = state.view.sites.get(index) {
             let remark = match overhead(rows, state, index) - TITLE - GAP {
-                0.0 if title.w >= ONE_LINE => title.cut_right(title.w * REMARK_SHARE),
+                0.0 if has_one_line(rows) => title.cut_right(title.w * REMARK_SHARE),
                 height => lines.cut_top(height),
             };
-            sites::draw_panel(state, &mut drawing.canvas, site, area, [title, remark], true);
+            sites::draw_panel(state, &mut drawing.canvas, site, area, [title, remark]);
         } else if let Some(rack) = rack {
             rack::draw(state, &mut drawing.canvas, *rack, area, title);
         }

@@ -19,15 +19,13 @@ pub(super) use plan::Rows;
 
 use super::clients::{self, Placement};
 use super::state::State;
-use super::{Drawing, control, replica, slot, spacious};
+use super::{Drawing, replica, slot, spacious};
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::Scene;
 use crate::parts::card::CardForm;
 use crate::parts::{ground, split};
 use crate::picture::layout::space;
-use crate::picture::place::Place;
 use crate::scenes::control::DrawnRing;
-use crate::state::servers;
 use kraftscope_core::view::BrokerView;
 use std::rc::Rc;
 use tracks::Gutters;
@@ -35,7 +33,6 @@ use tracks::Gutters;
 impl Rows {
     pub(super) fn draw<'a>(&self, scene: &Scene<'a, '_>, state: &State<'_>) -> Drawing<'a> {
         let mut drawing = Drawing::new(scene, self.frame);
-        drawing.grid.active = servers::active_controller(state.view);
         let areas = self.arrange(state);
         let ring = self.draw_ring(state, &mut drawing, &areas);
         let mut gutters = Gutters {
@@ -61,8 +58,8 @@ impl Rows {
         let stack: Vec<_> = areas.rows.iter().map(|(broker, row)| (broker.id, *row)).collect();
         split::tear_stack(&mut drawing.canvas, state.view, &stack, plan::ROW_GAP);
         match self.clients {
-            Placement::Beside => clients::draw_right(state, &mut drawing, areas.whole),
-            Placement::Below => clients::draw_below(state, &mut drawing, areas.table),
+            Placement::Beside => clients::draw_right(state, &mut drawing, gutters.bus),
+            Placement::Below => clients::draw_below(state, &mut drawing, areas.table, gutters.bus),
         }
         gutters.clients = std::mem::take(&mut drawing.grid.clients);
         drawing.canvas.tracks = Rc::new(gutters);
@@ -81,9 +78,8 @@ impl Rows {
         let scene = state.scene;
         let plane = self.control?;
         let canvas = &mut drawing.canvas;
-        let facts = control::znode_facts(state, canvas);
         if self.frame.is_narrow {
-            return Some(plane.draw_block(scene, canvas, areas.block, 0.0, facts));
+            return Some(plane.draw_block(scene, canvas, areas.block, 0.0, Vec::new()));
         }
         let content = self.frame.content();
         let top = areas.table.y - space::HAIR;
@@ -95,7 +91,7 @@ impl Rows {
             (1..=3).rfind(|lines| CardForm::Low(*lines).height(canvas.fonts) <= heading.h).unwrap_or(1);
         let form = CardForm::Low(lines);
         let heading = Rect { h: form.height(canvas.fonts), ..heading };
-        plane.heading(scene, facts).draw(scene, canvas, heading, form);
+        plane.heading(scene, Vec::new()).draw(scene, canvas, heading, form);
         let mut column = Rect { w: self.ring_width, ..content };
         column.cut_top(heading.h + space::HAIR);
         if self.clients == Placement::Below {
@@ -125,12 +121,11 @@ impl Rows {
             let (own, records) = if self.frame.is_spacious {
                 spacious::replica(state, drawing, partition, copy, area)
             } else {
-                (replica::open(state, drawing, partition, copy, area, 0.0), area)
+                let own = replica::open(state, drawing, partition, copy, area, 0.0);
+                slot::hang(drawing, own, area, self.replica_slot);
+                (own, area)
             };
             gutters.replicas.push((own, Point::new(area.right(), records.middle().y)));
-            // The words on a large shelf reach down to its edge.
-            let above = Rect { h: area.h + if self.frame.is_spacious { space::HAIR } else { 0.0 }, ..area };
-            slot::hang(drawing, Place::from(own), above, self.replica_slot);
         }
     }
 }

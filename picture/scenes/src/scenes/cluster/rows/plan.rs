@@ -3,7 +3,7 @@
 use super::{groups, head};
 use crate::geometry::Rect;
 use crate::parts::card::CardForm;
-use crate::picture::layout::{first_fitting, space};
+use crate::picture::layout::space;
 use crate::scenes::cluster::clients::{self, Placement};
 use crate::scenes::cluster::frame::{Flexible, Frame, Slots};
 use crate::scenes::cluster::state::State;
@@ -11,10 +11,13 @@ use crate::scenes::cluster::{FONTS, LINE, SMALL, broker, slot, spacious};
 use crate::scenes::control::ControlPlane;
 use crate::text::bold_width_of;
 use kraftscope_core::view::BrokerView;
+use std::ops::RangeInclusive;
 
 /// With more brokers or partitions, tiles show more at a glance.
 const MAX_ROWS: usize = 9;
 const MAX_COLUMNS: usize = 16;
+/// So many brokers keep their rows even if the stage has to scroll. Fewer have tiles that fit it.
+const SCROLLING_ROWS: RangeInclusive<usize> = 4..=5;
 /// The width of a column with its gutter.
 const PITCH: Flexible = Flexible { min: 76.0, max: 460.0 };
 /// Clients are beside the rows only if that leaves this much for each column.
@@ -60,7 +63,6 @@ pub(in crate::scenes::cluster) struct Rows {
 
 /// The areas of a layout.
 pub(super) struct Areas<'v> {
-    pub(super) whole: Rect,
     /// The ring above the rows, on a phone.
     pub(super) block: Rect,
     pub(super) headings: Rect,
@@ -99,18 +101,6 @@ impl Rows {
         let names = state.rows.iter().map(|row| stage.words.partition(row.view.partition));
         let longest = names.filter(|name| !name.starts_with("__")).map(|name| bold_width_of(&name, SMALL));
         let min_pitch = (longest.fold(0.0, f64::max).min(MAX_NAME_WIDTH) + space::SNUG).max(PITCH.min);
-        let layouts = |frame: Frame, clients| {
-            let sizes = match control {
-                None => vec![0.0],
-                // A phone's text gets smaller before its ring does.
-                Some(control) if frame.is_narrow && frame.has_smallest_text() => {
-                    control.block_heights().into()
-                }
-                Some(control) if frame.is_narrow => vec![control.block_heights()[0]],
-                Some(control) => control.widths().into(),
-            };
-            sizes.into_iter().filter_map(move |size| Rows::measure(state, frame, clients, size, min_pitch))
-        };
         // The density does not depend on the state of the ring, so the rows stay as they are while that grows. One that
         // leaves it room to do so comes first.
         let reserves = control.map_or([0.0; 2], |_| ControlPlane::LEAST_WIDTHS);
@@ -118,14 +108,42 @@ impl Rows {
         let densities =
             choices.flat_map(|(size, reserve)| densities(state, size).map(move |it| (it, reserve)));
         let mut fitting = densities.filter_map(|((frame, clients), reserve)| {
-            for width in [reserve, reserves[1]] {
-                Rows::measure(state, frame, clients, width, min_pitch)?;
+            let fit = |size| {
+                let rows = Rows::measure(state, frame, clients, size, min_pitch);
+                rows.filter(|rows| rows.height(state) <= frame.content().h)
+            };
+            match control {
+                None => fit(0.0),
+                // A phone's text gets smaller before its ring does.
+                Some(control) if frame.is_narrow => {
+                    let count = if frame.has_smallest_text() { usize::MAX } else { 1 };
+                    control.block_heights().into_iter().take(count).find_map(fit)
+                }
+                Some(control) => {
+                    let least = fit(reserve).and(fit(reserves[1]));
+                    least.map(|least| {
+                        control.width(|width| fit(width).is_some()).and_then(fit).unwrap_or(least)
+                    })
+                }
             }
-            first_fitting(layouts(frame, clients), frame.content().h, |rows| rows.height(state))
         });
-        let rows = fitting.next()?;
+        let rows = fitting.next().or_else(|| Rows::scrolling(state, min_pitch))?;
         let [least, most] = [0.0, 1.0].map(|stretch| Rows { stretch, ..rows }.height(state));
         Some(Rows { stretch: ((rows.frame.content().h - least) / (most - least)).min(1.0), ..rows })
+    }
+
+    /// The lowest layout of a small cluster, on a stage that has to scroll. A pane rather has tiles.
+    fn scrolling(state: &State<'_>, min_pitch: f64) -> Option<Rows> {
+        if !SCROLLING_ROWS.contains(&state.view.brokers.len()) || state.scene.stage.viewer.is_pane {
+            return None;
+        }
+        let layouts = densities(state, Frame::SIZES - 1).filter_map(|(frame, clients)| {
+            let size = if frame.is_narrow { ControlPlane::LOW_BLOCK } else { ControlPlane::LEAST_WIDTHS[1] };
+            Rows::measure(state, frame, clients, size, min_pitch)
+        });
+        let mut rows = layouts.min_by_key(|rows| (rows.height(state) - rows.frame.content().h) as u32)?;
+        rows.frame.height += (rows.height(state) - rows.frame.content().h).max(0.0).ceil();
+        Some(rows)
     }
 
     /// Divides the width, if it is enough. The size of the ring is its width beside the rows, or its height above them.
@@ -151,7 +169,9 @@ impl Rows {
         let count = state.rows.len().max(1) as f64;
         let gutter = if frame.is_spacious { WIDE_GUTTER } else { GUTTER };
         let least = match frame.slots {
-            _ if frame.is_spacious && ControlPlane::is_large(ring_width) => spacious::SHORT_WIDTH + gutter,
+            _ if frame.is_spacious && ring_width >= ControlPlane::LEAST_WIDTHS[0] => {
+                spacious::SHORT_WIDTH + gutter
+            }
             _ if frame.is_spacious => spacious::MIN_WIDTH + gutter,
             Slots::Replicas => slot::TWO_LINES + gutter,
             _ if is_beside => PITCH_WITH_CLIENTS,
@@ -163,7 +183,7 @@ impl Rows {
             return None;
         }
         if !frame.is_narrow {
-            table.cut_left((spare / 4.0).min(FAN.max - FAN.min).floor());
+            table.cut_left((spare / 8.0).min(FAN.max - FAN.min).floor());
         }
         let pitch = ((table.w - head_width) / count).floor();
         let pitch = if state.rows.len() > 1 { pitch.min(PITCH.max) } else { pitch };
@@ -196,7 +216,9 @@ impl Rows {
     }
 
     fn shelf_height(&self) -> f64 {
-        if self.frame.is_spacious { spacious::HEIGHT.at(self.stretch) } else { SHELF.at(self.stretch) }
+        let heights =
+            if self.frame.is_spacious { spacious::heights(self.pitch - self.gutter) } else { SHELF };
+        heights.at(self.stretch)
     }
 
     /// The line of a row's shelves.
@@ -208,7 +230,8 @@ impl Rows {
 
     /// The height of the slots below the shelves. On a phone, the broker's is there.
     fn below_shelves(&self) -> f64 {
-        if self.frame.is_narrow { FONTS.label_height(1) } else { self.replica_slot.unwrap_or(0.0) }
+        let has_one_line = self.frame.is_narrow || self.frame.is_spacious;
+        if has_one_line { FONTS.label_height(1) } else { self.replica_slot.unwrap_or(0.0) }
     }
 
     fn row_height(&self, state: &State<'_>) -> f64 {
@@ -233,7 +256,7 @@ impl Rows {
         let titles: f64 = (0..state.racks.len()).map(|index| groups::overhead(self, state, index)).sum();
         let below = match self.clients {
             Placement::Beside => LANE,
-            Placement::Below => clients::height_below(state, self.frame, self.table),
+            Placement::Below => clients::height_below(state, self.frame),
         };
         self.block + self.headings_height() + self.upper_lane() + rows + titles + below
     }
@@ -262,14 +285,6 @@ impl Rows {
         }
         let table = Rect { y: top, h: rest.y - top, ..whole };
         let block = Rect { h: block.h - space::TIGHT, ..block };
-        Areas {
-            whole,
-            block,
-            headings,
-            lanes: [upper, table.bottom() + LANE / 2.0 - 1.0],
-            table,
-            groups,
-            rows,
-        }
+        Areas { block, headings, lanes: [upper, table.bottom() + LANE / 2.0 - 1.0], table, groups, rows }
     }
 }

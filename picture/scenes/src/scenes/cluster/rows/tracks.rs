@@ -5,10 +5,10 @@
 
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
-use crate::parts::tracks::{Delivery, Route, SIGN, Shipment, Tracks, Way};
+use crate::parts::tracks::{Delivery, Route, Shipment, Tracks, Way};
 use crate::picture::layout::space;
 use crate::picture::place::{Place, Replica};
-use crate::scenes::cluster::grid::ClientPort;
+use crate::scenes::cluster::grid::{ClientPort, along, find};
 use crate::script::Trip;
 use kraftscope_core::id::{NodeId, NodeKind};
 
@@ -43,10 +43,6 @@ enum End {
     Controller([Point; 2]),
     /// A broker's row, and its replica if the trip is about one.
     Broker([Point; 2], Option<Point>),
-}
-
-fn find<K: PartialEq, V: Copy>(entries: &[(K, V)], key: K) -> Option<V> {
-    entries.iter().find(|entry| entry.0 == key).map(|entry| entry.1)
 }
 
 impl End {
@@ -129,16 +125,6 @@ impl Gutters {
         points.extend([Point::new(x, y), Point::new(x, port.y), port]);
         Curve::bends(&points)
     }
-}
-
-/// The route along a path, on which a token keeps clear of both ends.
-fn along(path: Curve) -> Route {
-    let margin = |path: Curve| {
-        let (start, next) = path.legs().next().unwrap_or_default();
-        let skipped = if matches!(path, Curve::Smooth(_)) { SIGN } else { start.distance(next).min(SIGN) };
-        (skipped / path.length().max(1.0)).min(0.5)
-    };
-    Route { path, entry: margin(path), exit: 1.0 - margin(path.reversed()) }
 }
 
 impl Tracks for Gutters {
