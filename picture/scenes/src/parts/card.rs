@@ -60,6 +60,8 @@ pub(crate) struct Card {
     pub(crate) figure_size: f64,
     /// A card without a figure is the heading of something that is drawn next to it.
     pub(crate) has_figure: bool,
+    /// The area for its labels, if that is outside it.
+    pub(crate) slot: Option<Rect>,
 }
 
 /// The areas of a card.
@@ -150,6 +152,7 @@ impl Card {
             is_mirrored: false,
             figure_size: FIGURE,
             has_figure: true,
+            slot: None,
         }
     }
 
@@ -214,6 +217,7 @@ impl Card {
     ) {
         let fonts = canvas.fonts;
         let node = self.place.node();
+        areas.slot = self.slot.unwrap_or(areas.slot);
         let is_tall = matches!(form, CardForm::Tall(_) | CardForm::Low(_));
         let size = if is_tall { fonts.name } else { fonts.text };
         let title = fit_bold(&self.title, areas.title.w, size);
@@ -278,6 +282,7 @@ impl Card {
         }
         facts::add(canvas, self.place, areas.slot, texts);
         let align = match form {
+            _ if self.slot.is_some() => Align::TopRight,
             CardForm::Low(_) if self.is_mirrored => Align::BottomRight,
             CardForm::Low(_) => Align::BottomLeft,
             CardForm::Tall(_) => Align::Bottom,

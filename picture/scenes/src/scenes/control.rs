@@ -16,6 +16,7 @@ use crate::parts::{self, split, tally};
 use crate::picture::layout::{Fonts, space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Form, Layer, Paint, Shape};
+use crate::script::Message;
 use crate::state::{network, servers};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
@@ -171,8 +172,28 @@ impl ControlPlane {
         self.draw_ring(scene, canvas, ring, side)
     }
 
+    /// Draws the ring in a `column` left of the rows, below a heading of this form and width.
+    pub(crate) fn draw_column(
+        self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        mut column: Rect,
+        (form, width): (CardForm, f64),
+        facts: Vec<Fact>,
+    ) -> DrawnRing {
+        let area = Rect { w: width, ..column.cut_top(form.height(canvas.fonts)) };
+        let ring = self.draw_ring(scene, canvas, column, 1.0);
+        // Below a settled ring, a label is nearer to the wires than in the heading.
+        column.cut_top(ring.area.h + space::TIGHT);
+        let height = canvas.fonts.label_height(2);
+        let slot = (column.w >= NAMED && column.h >= height && self.size == Size::Settled)
+            .then_some(Rect { h: height, ..column });
+        Card { slot, ..self.heading(scene, facts) }.draw(scene, canvas, area, form);
+        ring
+    }
+
     /// The card that names it, and has the labels of members without a slot. `facts` follow its own.
-    pub(crate) fn heading(self, scene: &Scene<'_, '_>, facts: Vec<Fact>) -> Card {
+    fn heading(self, scene: &Scene<'_, '_>, facts: Vec<Fact>) -> Card {
         let stage = scene.stage;
         let mut card = match self.place {
             Place::ZooKeeper => Card::new(self.place, Health::Up, "ZooKeeper".to_owned(), Paint::ZooKeeper),
@@ -193,13 +214,7 @@ impl ControlPlane {
     }
 
     /// Draws the ring at the top of `room`, with its port at the left (`side` is 0) or the right (1).
-    pub(crate) fn draw_ring(
-        self,
-        scene: &Scene<'_, '_>,
-        canvas: &mut Canvas<'_>,
-        room: Rect,
-        side: f64,
-    ) -> DrawnRing {
+    fn draw_ring(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, room: Rect, side: f64) -> DrawnRing {
         let voters = voter::all(scene.view, None);
         let controllers = voters.iter().map(|voter| controller(scene, canvas, voter));
         let zookeepers = scene.view.zookeepers.iter().map(|server| zookeeper(scene, canvas, server));
@@ -220,7 +235,15 @@ impl ControlPlane {
         if let Some(line) = tallies {
             votes.draw_together(scene, canvas, line);
         }
-        let gate = seating.gate(side);
+        let mut gate = seating.gate(side);
+        // In a split ring, the wires start on the side of the active controller.
+        let active = members.iter().zip(&seating.seats).find(|(member, _)| member.rank == Rank::Plain);
+        if let Some((_, seat)) = active
+            && has_words
+            && split::of_cluster(scene.view).is_some()
+        {
+            gate.y += (seat.dial.middle().y - gate.y).clamp(-space::WIDE, space::WIDE);
+        }
         let port = Point::new(area.at(side, 0.0).x, if has_words { gate.y } else { area.middle().y });
         for (member, seat) in members.iter().zip(&seating.seats) {
             if self.place == Place::Controllers && speaks(scene, member.id) {
@@ -228,7 +251,14 @@ impl ControlPlane {
             }
             if member.rank == Rank::Plain && self.place == Place::Controllers && member.health != Health::Down
             {
-                let paint = if member.status.paint == Paint::Bad { Paint::Bad } else { Paint::Heart };
+                // A decision has one colour from the controller to its broker.
+                let is_decision = |it: &&Message| {
+                    it.trip.from.node() == Some(member.id)
+                        && it.trip.to.node().is_some_and(|to| to.kind() == NodeKind::Broker)
+                };
+                let idle = if member.status.paint == Paint::Bad { Paint::Bad } else { Paint::Heart };
+                let paint =
+                    scene.script.messages.iter().find(is_decision).map_or(idle, |message| message.tone);
                 let path = spoke(&seating, seat.dial, port, gate);
                 canvas.wires.push(path);
                 canvas.add(

@@ -62,7 +62,7 @@ fn seconds(span: Span) -> String {
 }
 
 /// What is wrong with a broker, if anything is.
-fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Option<Phrase> {
+pub(super) fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Option<Phrase> {
     let is_recovering = state.scene.machine(broker.id).is_some_and(|machine| machine.task.is_some());
     let cause = match (broker.health, broker.phase) {
         _ if is_recovering => return Some(Phrase::new([canvas.stage.text("recovering")], Paint::Warning)),

@@ -213,10 +213,7 @@ fn draw_client(
     let Some(mut card) = card.or_else(|| Some(clients::consumer(scene, canvas, consumer?, None))) else {
         return;
     };
-    if let Some(fault) = links::fault_of(state, canvas, id) {
-        let brief = fault.texts.last().cloned().unwrap_or_default();
-        card.facts.insert(0, Fact::new(fault.whole(), fault.paint).or_brief(brief));
-    }
+    card.facts.splice(0..0, links::fault_of(state, canvas, id).map(Fact::from));
     // The disc says what it is, so a number is enough where the name does not fit.
     if card.title == canvas.name(id) && bold_width_of(&card.title, FONTS.name) + DISC_WIDTH > area.w {
         card.title = id.number().to_string();

@@ -34,6 +34,7 @@ pub(crate) mod traffic;
 use crate::Stage;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Anchor, Canvas, Scene};
+use crate::parts::facts::Fact;
 use crate::parts::tier;
 use crate::picture::Picture;
 use crate::picture::layout::{Fonts, Viewport};
@@ -41,11 +42,11 @@ use crate::picture::place::Place;
 use frame::Frame;
 use grid::Grid;
 use kraftscope_core::beats::Subject;
-use kraftscope_core::id::TopicPartition;
+use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::view::ClusterView;
 use legend::{Entry, Legend};
 use rows::Rows;
-use state::State;
+use state::{Condition, State};
 use tiles::Tiles;
 
 /// The font size of names.
@@ -81,6 +82,23 @@ pub(super) fn only_partition(stage: &Stage<'_>, view: &ClusterView) -> Option<To
         && view.producers.len().max(view.consumers.len()) <= MAX_CLIENTS;
     let is_level = view.sites.is_empty() && view.brokers.iter().all(|broker| broker.rack.is_none());
     if stage.subject == Subject::Cluster && is_small && is_level && !stage.is_bare() { only } else { None }
+}
+
+/// What the Cluster scene says of an unhealthy partition (`None`) or broker, for the close-up of its only partition.
+pub(super) fn trouble(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, broker: Option<NodeId>) -> Option<Fact> {
+    if scene.stage.subject != Subject::Cluster || scene.stage.is_plain() || scene.belief.is_some() {
+        return None;
+    }
+    let state = State::of(scene);
+    let phrase = match broker {
+        Some(id) => broker::problem(&state, canvas, state.view.brokers.iter().find(|it| it.id == id)?),
+        None => state
+            .rows
+            .iter()
+            .find(|row| row.condition != Condition::Healthy)
+            .map(|row| row::status(canvas, row)),
+    };
+    phrase.map(Fact::from)
 }
 
 /// Draws the scene at the first density that fits.

@@ -3,6 +3,7 @@
 use super::{NAME, SMALL};
 use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
+use crate::parts::facts::Fact;
 use crate::parts::second_hand;
 use crate::picture::{Paint, Shape};
 use crate::text::{bold_width_of, width_of};
@@ -65,6 +66,12 @@ impl Phrase {
         let text = self.texts.iter().find(|text| measure(text, size) <= line.w).or(self.texts.last());
         let shape = Shape::text(line.at(0.0, 0.5), text.map_or("", String::as_str), size, self.paint);
         if is_bold { shape.bold().fitted(line.w) } else { shape.fitted(line.w) }
+    }
+}
+
+impl From<Phrase> for Fact {
+    fn from(mut phrase: Phrase) -> Fact {
+        Fact::new(phrase.whole(), phrase.paint).or_brief(phrase.texts.pop().unwrap_or_default())
     }
 }
 

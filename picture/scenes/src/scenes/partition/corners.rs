@@ -220,10 +220,8 @@ fn draw_ring(
 ) -> DrawnRing {
     let mut column = left.cut_left(ring_widths(scene, ring)[0]);
     column.cut_bottom(canvas.footer.h + space::HAIR);
-    let form = plan.density.controller;
-    let heading = Rect { w: column.w.max(CONTROL_CARD_WIDTH), ..column.cut_top(form.height(canvas.fonts)) };
-    ring.heading(scene, control::ring_facts(scene, canvas, row)).draw(scene, canvas, heading, form);
-    ring.draw_ring(scene, canvas, column, 1.0)
+    let heading = (plan.density.controller, column.w.max(CONTROL_CARD_WIDTH));
+    ring.draw_column(scene, canvas, column, heading, control::ring_facts(scene, canvas, row))
 }
 
 /// The part of a column that its cards and the footer leave free.

@@ -8,12 +8,14 @@ use super::{marks, shows_election, shows_isr};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::card;
+use crate::parts::facts;
 use crate::parts::landmarks::Landmark;
 use crate::parts::slots::Align;
 use crate::parts::strip::Strip;
 use crate::picture::layout::{Viewport, line_height, space};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::scenes::cluster;
 use crate::state::partitions::high_watermark;
 use crate::text::{bold_width_of, fit_partition};
 use kraftscope_core::mode::ReplicationPlane;
@@ -63,8 +65,21 @@ impl Heading<'_> {
             canvas.add("isr title", Layer::Front, None, texts.into_iter().flat_map(on_paper).collect());
         }
         canvas.reserve_slot(place, slot, Align::Left);
+        // The partition's condition is in its slot, on whichever side of the high watermark has room.
+        let x = self.strip.boundary(high_watermark(self.row));
+        let trouble = cluster::trouble(scene, canvas, None);
+        let mut line = slot;
+        let before = line.cut_left((x - slot.x).max(0.0));
+        let needed =
+            trouble.as_ref().map_or(0.0, |fact| bold_width_of(&fact.text, fonts.small) + space::WIDE);
+        let line = if needed <= before.w { before } else { line };
+        facts::add(
+            canvas,
+            place,
+            slot,
+            facts::in_line(trouble.as_slice(), line.inset(space::NORMAL, 0.0), fonts.small),
+        );
         if let Some(text) = self.watermark_text(scene, canvas, top.w) {
-            let x = self.strip.boundary(high_watermark(self.row));
             let last = self.isr.last_member().map(|lane| lane.areas);
             let last = last.filter(|lane| shows_election(scene) && lane.line_below().is_some());
             let bottom = last.map_or(self.bottom(), |lane| lane.shelf.bottom() + space::TIGHT);

@@ -6,6 +6,7 @@ use crate::parts::facts::Fact;
 use crate::parts::figure::controller_role;
 use crate::parts::{self, gauges, second_hand, sites};
 use crate::picture::Paint;
+use crate::scenes::cluster;
 use crate::state::network;
 use crate::state::partitions::crowned;
 use kraftscope_core::beats::{Kind, Subject};
@@ -27,7 +28,18 @@ pub(super) fn facts(
     if !(scene.shows(Sign::Sessions) && scene.belief.is_some_and(|belief| belief.has_sessions)) {
         facts.extend(scene.age(copy.broker));
     }
-    facts.extend(controller_role(scene, copy.broker));
+    if let Some(role) = controller_role(scene, copy.broker) {
+        // The hexagon's name matters more than "follower".
+        facts.retain(|fact| fact.paint != Paint::Quiet);
+        facts.insert(facts.len().min(1), role);
+    }
+    // How long a broker has been silent, or which of its links is at fault.
+    let is_said =
+        |fact: &Fact| facts[0].text.contains(&fact.text) || network::is_isolated(scene.view, copy.broker);
+    match cluster::trouble(scene, canvas, Some(copy.broker)).filter(|fact| !is_said(fact)) {
+        Some(fact) if copy.health != Health::Up => facts[0] = fact,
+        fact => facts.extend(fact),
+    }
     if scene.belief.is_some() {
         facts.extend(awaited(canvas, copy));
     }

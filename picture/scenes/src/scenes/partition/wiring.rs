@@ -19,6 +19,8 @@ use kraftscope_core::id::{NodeId, NodeKind};
 const PORT_PITCH: f64 = 11.0;
 /// How far the arc between two neighbours reaches, unless many others need the room.
 const LEAST_REACH: f64 = 58.0;
+/// The same for a controller that is on a lane.
+const ROLE_REACH: f64 = 32.0;
 /// A timer is as wide as its longest title.
 const TIMER_WIDTH: f64 = 104.0;
 
@@ -58,6 +60,8 @@ enum Wire {
     Card { trunk: Trunk, port: Point },
     /// From a card above the lanes to one below them.
     Cards { upper: Trunk, lower: Trunk },
+    /// Between the controller's own lane and another, on the side of the control plane.
+    Role { from: Point, to: Point },
 }
 
 impl Wiring {
@@ -71,6 +75,12 @@ impl Wiring {
         let to = ports::find(canvas, &self.ports, trip.to).filter(|to| *to != from)?;
         let trunk = |index: usize| Some(self.trunks[index.checked_sub(self.lane_count())?]);
         match (trunk(from), trunk(to)) {
+            (None, None)
+                if [trip.from, trip.to].iter().any(|end| matches!(end, Place::ControllerRole(_))) =>
+            {
+                let [upper, lower] = [from.min(to), from.max(to)].map(|lane| self.ports[lane].left);
+                Some((Wire::Role { from: upper, to: lower }, from > to))
+            }
             (None, None) => {
                 let rank = |index: usize| {
                     let hub = self.hubs.iter().position(|hub| self.ports[index].place.node() == Some(*hub));
@@ -174,6 +184,7 @@ impl Tracks for Wiring {
         let hidden = |trunk: Trunk| (trunk.free_from - trunk.start.y).abs();
         let (mut path, mut margins) = match wire {
             Wire::Lanes { spoke, hub, reach } => (Curve::bow(spoke, hub, reach), [space::TIGHT; 2]),
+            Wire::Role { from, to } => (Curve::bow(from, to, -ROLE_REACH), [space::TIGHT; 2]),
             Wire::Card { trunk, port } if trunk.is_level => (Curve::level(trunk.start, port), [0.0; 2]),
             Wire::Card { trunk, port } => {
                 let corner = Point::new(trunk.start.x, port.y);
@@ -206,7 +217,7 @@ impl Tracks for Wiring {
             vec![ports::beside(zone, port, -side), ports::beside(zone, port, side)]
         };
         match self.wire(canvas, trip).map(|found| found.0) {
-            None => Vec::new(),
+            None | Some(Wire::Role { .. }) => Vec::new(),
             Some(Wire::Lanes { spoke, hub, reach }) => self.beside_arc(spoke, hub, reach),
             Some(Wire::Card { trunk, port }) if self.is_control(trunk) => {
                 let mut areas = around(self.control_zone, port, trunk.start.y);
@@ -258,7 +269,7 @@ impl Tracks for Wiring {
             Wire::Card { trunk, .. } => {
                 Some(path.at(((trunk.free_from - trunk.start.y).abs() + 1.5 * SIGN) / length))
             }
-            Wire::Cards { .. } => None,
+            Wire::Cards { .. } | Wire::Role { .. } => None,
         }
     }
 

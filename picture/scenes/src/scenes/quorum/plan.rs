@@ -15,7 +15,7 @@ const MAX_LONE_WIDTH: f64 = 900.0;
 const RING_SHARE: f64 = 0.48;
 const DRAWN_RING_SHARE: f64 = 0.36;
 /// The logs of more than three voters get no more width than this.
-const AMPLE_LOG_WIDTH: f64 = 480.0;
+const AMPLE_LOG_WIDTH: f64 = 430.0;
 /// The ring names its voters from this width, and this much more for each.
 const NAMED_FROM: f64 = 460.0;
 const NAMED_STEP: f64 = 50.0;
@@ -129,7 +129,8 @@ impl Measure<'_> {
         let tallies_height = self.tallies_height(area.w);
         let strip = fonts.label_height(1);
         let has_phases = area.h >= self.min_ring() + tallies_height + strip;
-        let phases = has_phases.then(|| area.cut_top(strip + space::HAIR).cut_top(strip));
+        let phases = has_phases
+            .then(|| area.cut_top(strip + if has_names { space::LOOSE } else { space::HAIR }).cut_top(strip));
         // In a single column the rows have the slots, because a ring with slots would leave no room for logs.
         let words = if is_narrow && !has_names { Words::Status } else { Words::Vote };
         let max_dial = if is_narrow { MAX_NARROW_DIAL } else { MAX_DIAL };

@@ -82,23 +82,15 @@ impl Rows {
             return Some(plane.draw_block(scene, canvas, areas.block, 0.0, Vec::new()));
         }
         let content = self.frame.content();
-        let top = areas.table.y - space::HAIR;
-        let heading = Rect::spanning(
-            Point::new(content.x, content.y),
-            Point::new(self.table.x + self.head_width - space::NORMAL, top),
-        );
-        let lines =
-            (1..=3).rfind(|lines| CardForm::Low(*lines).height(canvas.fonts) <= heading.h).unwrap_or(1);
-        let form = CardForm::Low(lines);
-        let heading = Rect { h: form.height(canvas.fonts), ..heading };
-        plane.heading(scene, Vec::new()).draw(scene, canvas, heading, form);
+        let room = areas.table.y - space::HAIR - content.y;
+        let lines = (1..=3).rfind(|lines| CardForm::Low(*lines).height(canvas.fonts) <= room).unwrap_or(1);
+        let heading = (CardForm::Low(lines), self.table.x + self.head_width - space::NORMAL - content.x);
         let mut column = Rect { w: self.ring_width, ..content };
-        column.cut_top(heading.h + space::HAIR);
         if self.clients == Placement::Below {
             column.h = areas.table.bottom() - column.y;
         }
         groups::draw_round_trips(self, state, canvas, &mut column);
-        Some(plane.draw_ring(scene, canvas, column, 1.0))
+        Some(plane.draw_column(scene, canvas, column, heading, Vec::new()))
     }
 
     fn draw_row(
