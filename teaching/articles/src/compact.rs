@@ -4,7 +4,7 @@
 const CLASSES: [(&str, &str); 2] = [(r#"font-weight="650""#, "bold"), (r#"text-anchor="middle""#, "mid")];
 
 /// The attributes that say nothing, or that `article.css` sets for every picture.
-const DEFAULTS: [&str; 3] = [" rotate(0)", r#" stroke-width="1.5""#, r#" font-size="15""#];
+const DEFAULTS: [&str; 4] = [" rotate(0)", r#" x="0" y="0""#, r#" stroke-width="1.5""#, r#" font-size="15""#];
 /// The start of a group that is moved into place, and the least length at which its shapes are worth sharing.
 const PLACED_GROUP: &str = "<g transform=\"translate(";
 const MIN_SHARED: usize = 100;
