@@ -1,5 +1,5 @@
 //! Seeded walks with real clicks and keys. `walk_tests` in the web crate takes many more, natively.
-use super::{Case, Page};
+use super::{Case, Page, View};
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
@@ -67,6 +67,8 @@ fn walk(page: &mut Page, link: &str, seed: u32) -> Result<()> {
                 page.wait_until("localStorage['kraftscope.frames']")?;
                 page.run("dispatchEvent(new Event('pagehide'))", &[])?;
                 page.open_in_new_tab()?;
+                // A tab of another size could have another layout.
+                page.look(View::default())?;
             }
         }
         let shown = page.wait_until(&format!("{SCREEN} === {}", json!(before)));
