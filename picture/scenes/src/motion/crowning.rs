@@ -3,11 +3,11 @@
 use super::travel::Flight;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::figure::CROWN_KEY;
+use crate::picture::blend::MOVE;
 use crate::picture::icons::CROWN;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Paint, Picture};
 use crate::script::Token;
-use kraftscope_core::id::NodeId;
 use std::f64::consts::PI;
 
 /// The part of a change in which the crown flies.
@@ -82,8 +82,8 @@ fn free_path(from: Point, to: Point, pictures: [&Picture; 2]) -> Option<Curve> {
 }
 
 impl Crowning {
-    /// Moves the crown in a picture that shows this much of the change. `shift` says how far a process has yet to move.
-    pub(super) fn apply(&self, picture: &mut Picture, changed: f64, shift: impl Fn(NodeId) -> Point) {
+    /// Moves the crown in a picture that shows this much of the change.
+    pub(super) fn apply(&self, picture: &mut Picture, changed: f64, has_moves: bool) {
         if changed <= 0.0 || changed >= 1.0 {
             return;
         }
@@ -97,10 +97,9 @@ impl Crowning {
                 *at = path.at(flown);
                 *scale *= 1.0 + SWELL * (flown * PI).sin();
             }
-            None => {
-                *scale *= flown;
-                item.shift = item.owner.map(shift).unwrap_or_default();
-            }
+            // It waits for its figure to arrive.
+            None if has_moves => *scale *= within(changed, (MOVE.1, 1.0)),
+            None => *scale *= flown,
         }
     }
 }

@@ -47,7 +47,7 @@ impl Animation {
             self.move_targets(&mut picture, moved);
         }
         for crowning in &self.crownings {
-            crowning.apply(&mut picture, changed, |node| self.shift(node.into(), moved));
+            crowning.apply(&mut picture, changed, !self.moves.is_empty());
         }
         for removal in &self.removals {
             picture.items.extend(removal.items(progress, self.schedule.change));

@@ -219,9 +219,7 @@ fn with_count(canvas: &Canvas<'_>, text: String, others: usize) -> String {
 fn names(canvas: &Canvas<'_>, subjects: &[Place]) -> Option<String> {
     let words = &canvas.stage.words;
     let name = match subjects[0] {
-        Place::ControllerRole(node) if subjects.len() == 1 => {
-            format!("{} {}", canvas.stage.text("controller.title"), node.number())
-        }
+        Place::ControllerRole(_) if subjects.len() == 1 => canvas.stage.text("controller.title"),
         Place::Node(_) | Place::Replica(_) | Place::ControllerRole(_) => {
             let mut nodes = distinct(subjects.iter().filter_map(|subject| subject.node()));
             nodes.order();

@@ -3,7 +3,7 @@
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
 use crate::picture::layout::{space, stroke};
-use crate::picture::{Layer, Paint, Shape};
+use crate::picture::{Form, Item, Layer, Paint, Shape};
 use crate::state::network;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::ClusterView;
@@ -75,6 +75,23 @@ pub(crate) fn tear_stack(canvas: &mut Canvas<'_>, view: &ClusterView, rows: &[(N
         side.retain(|node| rows.iter().any(|row| row.0 == *node));
     }
     canvas.sides = Some(sides);
+}
+
+/// Joins the tear below a ring's first member to the only tear between the rows, if both have the same side above them.
+pub(crate) fn join_tears(canvas: &mut Canvas<'_>, view: &ClusterView) {
+    let ends = |item: &Item| match (&item.shapes.first()?.form, &item.shapes.last()?.form) {
+        (Form::Curve(first), Form::Curve(last)) => Some([first.at(0.0), last.end()]),
+        _ => None,
+    };
+    let tears: Vec<_> =
+        canvas.picture.items.iter().filter(|it| it.key.starts_with("tear ")).filter_map(ends).collect();
+    let tops = view.controllers.first().zip(view.brokers.first()).zip(of_cluster(view));
+    if let ([[left, right], [row, _]], Some(((member, broker), sides))) = (&tears[..], tops)
+        && (left.y - right.y).abs() < 1.0
+        && !sides.separates(member.id, broker.id)
+    {
+        tear(canvas, if left.x < right.x { *right } else { *left }, *row, NARROW_SWING);
+    }
 }
 
 /// Names the sides of the picture's tear, if it has one.

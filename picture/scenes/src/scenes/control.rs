@@ -149,9 +149,8 @@ impl ControlPlane {
         canvas: &mut Canvas<'_>,
         mut area: Rect,
         side: f64,
-        facts: Vec<Fact>,
     ) -> DrawnRing {
-        let heading = self.heading(scene, facts);
+        let heading = self.heading(scene);
         let fonts = canvas.fonts;
         if area.h > GROWN_BLOCKS[1] {
             heading.draw(scene, canvas, area.cut_top(CardForm::OneLine.height(fonts)), CardForm::OneLine);
@@ -179,7 +178,6 @@ impl ControlPlane {
         canvas: &mut Canvas<'_>,
         mut column: Rect,
         (form, width): (CardForm, f64),
-        facts: Vec<Fact>,
     ) -> DrawnRing {
         let area = Rect { w: width, ..column.cut_top(form.height(canvas.fonts)) };
         let ring = self.draw_ring(scene, canvas, column, 1.0);
@@ -188,12 +186,12 @@ impl ControlPlane {
         let height = canvas.fonts.label_height(2);
         let slot = (column.w >= NAMED && column.h >= height && self.size == Size::Settled)
             .then_some(Rect { h: height, ..column });
-        Card { slot, ..self.heading(scene, facts) }.draw(scene, canvas, area, form);
+        Card { slot, ..self.heading(scene) }.draw(scene, canvas, area, form);
         ring
     }
 
-    /// The card that names it, and has the labels of members without a slot. `facts` follow its own.
-    fn heading(self, scene: &Scene<'_, '_>, facts: Vec<Fact>) -> Card {
+    /// The card that names it, and has the labels of members without a slot.
+    fn heading(self, scene: &Scene<'_, '_>) -> Card {
         let stage = scene.stage;
         let mut card = match self.place {
             Place::ZooKeeper => Card::new(self.place, Health::Up, "ZooKeeper".to_owned(), Paint::ZooKeeper),
@@ -209,7 +207,11 @@ impl ControlPlane {
         }));
         card.facts.extend(majority);
         card.facts.extend(super::znodes::facts(scene));
-        card.facts.extend(facts);
+        card.facts.extend(
+            servers::active_controller(scene.view)
+                .filter(|id| scene.is_peer(*id))
+                .map(|id| scene.contact(id)),
+        );
         card
     }
 

@@ -50,9 +50,10 @@ fn laptop() -> View {
 fn greets(page: &mut Page) -> Result<()> {
     first_visit(page, laptop())?;
     page.wait_until(&format!("{SCENE} === 'partition orders-0' && kraftscope.at().beat"))?;
-    page.observe("/silent[\\d.]+ of 9 s/.test(document.querySelector('.sc-svg')?.textContent)", || {
-        page.click("welcome-act")
-    })?;
+    page.observe(
+        "/silent for [\\d.]+ s.*limit 9 s/.test(document.querySelector('.sc-svg')?.textContent)",
+        || page.click("welcome-act"),
+    )?;
     page.wait_until("kraftscope.view().partitions[0].leader !== 1")?;
     page.click("welcome-course")?;
     page.wait_until("kraftscope.at().lesson === '01-partition'")?;

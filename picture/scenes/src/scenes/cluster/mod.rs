@@ -91,6 +91,14 @@ pub(super) fn trouble(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, broker: Option
     }
     let state = State::of(scene);
     let phrase = match broker {
+        // A faulty link is named at its follower's end.
+        Some(id)
+            if state.leaderships(id) > 0
+                && !state.is_cut_from_control(id)
+                && links::fault_of(&state, canvas, id).is_some() =>
+        {
+            None
+        }
         Some(id) => broker::problem(&state, canvas, state.view.brokers.iter().find(|it| it.id == id)?),
         None => state
             .rows

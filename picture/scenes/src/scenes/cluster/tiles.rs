@@ -130,7 +130,7 @@ impl Tiles {
     pub(super) fn draw<'a>(&self, scene: &Scene<'a, '_>, state: &State<'_>) -> Drawing<'a> {
         let mut drawing = Drawing::new(scene, self.frame);
         let ring = ControlPlane::of(scene)
-            .map(|plane| plane.draw_block(scene, &mut drawing.canvas, self.block, 0.0, Vec::new()));
+            .map(|plane| plane.draw_block(scene, &mut drawing.canvas, self.block, 0.0));
         if let Some(ring) = &ring
             && has_lane(state, self.frame)
         {

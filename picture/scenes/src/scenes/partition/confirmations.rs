@@ -12,7 +12,7 @@ use crate::parts::tally;
 use crate::picture::layout::{extent, radius, space};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::bold_width_of;
-use kraftscope_core::beats::Kind;
+use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::sort::Order;
@@ -51,7 +51,10 @@ impl Confirmations {
             copy.role == ReplicaRole::Leader && copy.health == Health::Up && !scene.is_peer(copy.broker);
         // Beside the votes, it would look like a second election.
         let is_election = scene.beat.is_some_and(|beat| matches!(beat.kind, Kind::Elected | Kind::Ballot));
-        if !is_leading || is_election || row.replicas.len() < 2 || !are_taught(scene) {
+        // It would still wait for the replica that leaves the ISR. The Cluster scene says how many are left instead.
+        let is_isr_change =
+            scene.stage.subject == Subject::Cluster && scene.beat.is_some_and(|beat| beat.kind == Kind::Isr);
+        if !is_leading || is_election || is_isr_change || row.replicas.len() < 2 || !are_taught(scene) {
             return None;
         }
         let hw = copy.log.hw?;

@@ -134,18 +134,6 @@ fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node:
     card
 }
 
-/// What the heading of a ring says about the partition: only what the lanes do not show.
-pub(super) fn ring_facts(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) -> Vec<Fact> {
-    let mut facts = match servers::active_controller(scene.view) {
-        Some(_) if scene.stage.is_plain() || scene.is_seen_by_client() => Vec::new(),
-        Some(node) if scene.is_peer(node) => vec![scene.contact(node)],
-        Some(node) => knowledge(scene, canvas, row, node),
-        None => Vec::new(),
-    };
-    facts.retain(|fact| fact.paint != Paint::Quiet);
-    facts
-}
-
 /// What a controller knows of the partition.
 fn knowledge(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node: NodeId) -> Vec<Fact> {
     let words = &canvas.stage.words;

@@ -15,11 +15,12 @@ use super::lane::has_long_drawn_log;
 use super::plan::Plan;
 use super::ports::{Port, TOKEN_WIDTH};
 use super::wiring::{Trunk, Wiring};
-use super::{control, heading, replicas, ring, wires};
+use super::{heading, replicas, ring, wires};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::split;
 use crate::picture::layout::{Stack, THREE_COLUMNS, Viewport, space};
-use crate::scenes::control::{ControlPlane, DrawnRing};
+use crate::scenes::control::ControlPlane;
 use kraftscope_core::view::PartitionView;
 use kraftscope_words::Sign;
 use std::rc::Rc;
@@ -147,7 +148,12 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
     right = right.cut_right(clients_steps(cards) + CARD_WIDTH);
     middle.cut_top(margins(scene, plan)[0]);
     let lanes = middle.cut_top(plan.lanes_height());
-    let ring = cards.ring.map(|ring| (ring.place, draw_ring(scene, canvas, plan, row, &mut left, ring)));
+    let ring = cards.ring.map(|ring| {
+        let mut column = left.cut_left(ring_widths(scene, ring)[0]);
+        column.cut_bottom(canvas.footer.h + space::HAIR);
+        let heading = (plan.density.controller, column.w.max(CONTROL_CARD_WIDTH));
+        (ring.place, ring.draw_column(scene, canvas, column, heading))
+    });
     let mut ports = Vec::new();
     replicas::draw(scene, canvas, &mut ports, plan, row, lanes);
 
@@ -206,22 +212,8 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
     wires::draw(scene, canvas, row, &wiring);
     if let Some((_, drawn)) = ring {
         drawn.wires.join(canvas);
+        split::join_tears(canvas, scene.view);
     }
-}
-
-/// Draws a ring below its heading, and takes its width from the `left` column.
-fn draw_ring(
-    scene: &Scene<'_, '_>,
-    canvas: &mut Canvas<'_>,
-    plan: &Plan<'_>,
-    row: &PartitionView,
-    left: &mut Rect,
-    ring: ControlPlane,
-) -> DrawnRing {
-    let mut column = left.cut_left(ring_widths(scene, ring)[0]);
-    column.cut_bottom(canvas.footer.h + space::HAIR);
-    let heading = (plan.density.controller, column.w.max(CONTROL_CARD_WIDTH));
-    ring.draw_column(scene, canvas, column, heading, control::ring_facts(scene, canvas, row))
 }
 
 /// The part of a column that its cards and the footer leave free.

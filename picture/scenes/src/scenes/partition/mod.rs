@@ -70,9 +70,9 @@ fn draw_column(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'_>, 
     let x = canvas.picture.width - NARROW_TOKEN_WIDTH / 2.0;
     area.cut_right(NARROW_TOKEN_WIDTH - space::SNUG);
     let mut ports = Vec::new();
-    let ring = cards.ring.zip(rows.first()).map(|(ring, row)| {
+    let ring = cards.ring.map(|ring| {
         let block = area.cut_top(cards.block_height).cut_top(cards.block_height - plan.density.gap);
-        let drawn = ring.draw_block(scene, canvas, block, 1.0, control::ring_facts(scene, canvas, row));
+        let drawn = ring.draw_block(scene, canvas, block, 1.0);
         ports.push(Port::of_card(ring.place, Rect::around(drawn.port, 0.0, 0.0)));
         drawn.wires
     });

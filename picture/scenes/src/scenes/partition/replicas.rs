@@ -32,6 +32,8 @@ use kraftscope_words::Sign;
 const STEPS_WIDTH: f64 = 270.0;
 /// How many of the leader's records stay in view beside a much longer log.
 const LEADER_RECORDS: u64 = 2;
+/// A strip of so few cells gives all of them to a batch.
+const SHORTEST_STRIP: u64 = 3;
 const ELR: &str = "ELR";
 /// The radius of a session ring, as a part of its square. The rest is for the width of its line.
 const RING_RADIUS: f64 = 0.44;
@@ -227,7 +229,13 @@ fn strip(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane: 
     let strip = records::strip(canvas, lane.records, start, end);
     let [own_start, own_end] = extent(row);
     // To make room for a long backlog, all logs would first be emptied, as if they were lost.
-    if !scene.is_after && own_start < own_end && own_end < end && !strip.shows(Offset(own_end.0 - 1)) {
+    let is_filled = strip.end - strip.first <= SHORTEST_STRIP && strip.shows(own_end);
+    if !scene.is_after
+        && own_start < own_end
+        && own_end < end
+        && !strip.shows(Offset(own_end.0 - 1))
+        && !is_filled
+    {
         // The free cell is where the last record of the backlog will be.
         return records::strip(canvas, lane.records, own_start, own_end.next())
             .with_pin(scene, row.partition);

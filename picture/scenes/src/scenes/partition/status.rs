@@ -28,10 +28,14 @@ pub(super) fn facts(
     if !(scene.shows(Sign::Sessions) && scene.belief.is_some_and(|belief| belief.has_sessions)) {
         facts.extend(scene.age(copy.broker));
     }
-    if let Some(role) = controller_role(scene, copy.broker) {
-        // The hexagon's name matters more than "follower".
-        facts.retain(|fact| fact.paint != Paint::Quiet);
-        facts.insert(facts.len().min(1), role);
+    match controller_role(scene, copy.broker) {
+        Some(role) if facts[0].paint == Paint::Quiet => facts[0] = role,
+        Some(role) if facts[0].paint == Paint::Lead && role.paint != Paint::Bad => {
+            let status = facts[0].wording(0.0, canvas.fonts.small).to_owned();
+            let both = canvas.stage.fill("cluster.both", &[("a", status.clone()), ("b", role.text)]);
+            facts[0] = Fact::new(both, Paint::Lead).or_brief(status);
+        }
+        role => facts.extend(role),
     }
     // How long a broker has been silent, or which of its links is at fault.
     let is_said =

@@ -79,7 +79,7 @@ impl Rows {
         let plane = self.control?;
         let canvas = &mut drawing.canvas;
         if self.frame.is_narrow {
-            return Some(plane.draw_block(scene, canvas, areas.block, 0.0, Vec::new()));
+            return Some(plane.draw_block(scene, canvas, areas.block, 0.0));
         }
         let content = self.frame.content();
         let room = areas.table.y - space::HAIR - content.y;
@@ -90,7 +90,7 @@ impl Rows {
             column.h = areas.table.bottom() - column.y;
         }
         groups::draw_round_trips(self, state, canvas, &mut column);
-        Some(plane.draw_column(scene, canvas, column, heading, Vec::new()))
+        Some(plane.draw_column(scene, canvas, column, heading))
     }
 
     fn draw_row(
