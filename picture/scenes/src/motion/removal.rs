@@ -74,7 +74,9 @@ impl Removal {
             .find(|message| message.trip.to == replica.into() && message.phase.is_reply());
         let leader =
             answer.and_then(|answer| answer.trip.from.node()).map(|broker| Replica { broker, ..replica });
-        let counterpart = leader.and_then(|leader| start.cell(leader, offset));
+        // Below tiles, the two logs are side by side, and a light across them would cover their names.
+        let counterpart =
+            leader.and_then(|leader| start.cell(leader, offset)).filter(|cell| cell.y != first.0.y);
         Removal {
             owner: replica.broker,
             records: vec![first],

@@ -312,11 +312,8 @@ pub(crate) fn anchor(canvas: &mut Canvas<'_>, place: Place, area: Rect, facts: &
         && (canvas.partition.is_some() || canvas.stage.subject == Subject::Cluster)
     {
         let label = described("ZooKeeper".to_owned());
-        canvas.target(
-            Hit::Znode(canvas.partition.map_or(Path::Controller, Path::PartitionState)),
-            area,
-            label,
-        );
+        let path = canvas.stage.subject.partition().map_or(Path::Controller, Path::PartitionState);
+        canvas.target(Hit::Znode(path), area, label);
     }
 }
 

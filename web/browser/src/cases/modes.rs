@@ -87,7 +87,7 @@ fn shows_tree(page: &mut Page) -> Result<()> {
     page.wait_until(&shows("/brokers/ids: 3 of 3"))?;
     let controllers = page.count(".sc-target[data-node^=broker][aria-label*=': controller']")?;
     ensure!(controllers == 1, "{controllers} brokers are marked as the controller");
-    page.run("document.querySelector(arguments[0]).focus()", &[json!(thing("/controller"))])?;
+    page.run("document.querySelector(arguments[0]).focus()", &[json!(thing("ZooKeeper, /controller"))])?;
     page.press(&["Enter"])?;
     page.click("do-inspect")?;
     let facts = "document.querySelector('[data-testid=inspector]').innerText";

@@ -14,8 +14,11 @@ use crate::parts::{ground, sites};
 use crate::picture::layout::{line_height, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape, idle_key};
 use crate::text::{bold_width_of, width_of};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::node::Timer;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::words::show_timer;
 
 /// The width of the dial's rim, and the size of a hexagon and of a server in it, for each unit of its diameter.
 const RIM: f64 = 0.075;
@@ -57,6 +60,7 @@ impl Member<'_> {
         }
         self.draw_dial(scene, canvas, seat.dial);
         self.draw_figure(scene, canvas, seat.dial);
+        self.add_timer_button(scene, canvas, seat.dial);
         if let Some(line) = seat.name {
             self.draw_name(canvas, seat.dial, line);
         }
@@ -94,6 +98,21 @@ impl Member<'_> {
         canvas.add(format!("dial {}", self.id), ground::GLOW, Some(self.id), shapes);
         if let Some(voter) = &self.voter {
             canvas.explain(self.id, |_| voter.describe_timer(scene));
+        }
+    }
+
+    /// With details, the Cluster scene has a button on the rim for the timer that the dial shows.
+    fn add_timer_button(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, dial: Rect) {
+        let kinds = [Timer::Election, Timer::ZooKeeperElection, Timer::CandidateBackoff, Timer::QuorumFetch];
+        let is_running =
+            |kind: &Timer| scene.view.timers.iter().any(|it| (it.node, it.timer) == (self.id, *kind));
+        if scene.stage.viewer.details
+            && scene.stage.subject == Subject::Cluster
+            && let Some(timer) = kinds.into_iter().find(is_running)
+        {
+            let args = [("name", show_timer(timer)), ("node", scene.stage.words.node(self.id))];
+            let area = Rect::around(dial.at(1.0, 0.9), space::LOOSE, space::LOOSE);
+            canvas.target(Hit::Timer(self.id, timer), area, scene.stage.fill("cluster.timer", &args));
         }
     }
 

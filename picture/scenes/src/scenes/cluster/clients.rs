@@ -225,7 +225,9 @@ fn draw_client(
         Form::Card(form) => card.draw(scene, canvas, area, form),
     }
     if let Some(membership) = consumer.and_then(|client| client.membership.as_ref()) {
-        canvas.mention(id, |canvas| describe::membership(canvas, membership));
+        let text = describe::membership(canvas, membership);
+        let button = canvas.picture.targets.iter_mut().rfind(|target| target.hit == Hit::Node(id));
+        button.into_iter().for_each(|button| button.label = describe::join([button.label.as_str(), &text]));
     }
     let is_below = placement == Placement::Below;
     grid.clients.extend(canvas.figure(id.into()).map(|disc| (id, ClientPort { disc, bus, is_below })));

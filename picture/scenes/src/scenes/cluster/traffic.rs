@@ -7,12 +7,13 @@ use crate::motion::lapse::{self, Stream};
 use crate::parts;
 use crate::parts::canvas::Canvas;
 use crate::parts::handles::Handles;
+use crate::parts::slots::Slot;
 use crate::parts::stranded::{self, flight_route};
 use crate::parts::token::ICON;
 use crate::parts::tracks::{Route, SIGN};
 use crate::picture::layout::stroke;
 use crate::picture::place::Place;
-use crate::picture::{Hit, Layer, Paint, Shape, icons};
+use crate::picture::{Hit, Item, Layer, Paint, Shape, icons, idle_key};
 use crate::script::{Callout, Track, Trip};
 use kraftscope_core::beats::{Beat, Cargo, Pulse};
 use kraftscope_core::id::NodeKind;
@@ -173,7 +174,12 @@ pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
             callouts.push(Callout::new(sender, stranded::flight_name(canvas, flight), tone).outlined());
         }
     }
-    callouts.retain(|callout| canvas.slot(callout.subject).is_some());
+    // The name of a message does not take the place of a problem.
+    let is_problem = |item: &Item, place| {
+        item.key.starts_with(&idle_key(place)) && item.shapes.iter().any(|it| it.fill == Paint::Bad)
+    };
+    let is_free = |slot: &Slot| !canvas.picture.items.iter().any(|item| is_problem(item, slot.place));
+    callouts.retain(|callout| canvas.slot(callout.subject).is_some_and(is_free));
     callouts.truncate(MAX_FLIGHT_LABELS);
     lapse::show_labels(canvas, &callouts);
 }

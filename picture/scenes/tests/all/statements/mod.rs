@@ -117,8 +117,8 @@ fn shown(draw: impl FnOnce() -> Picture) -> Vec<Entry> {
         if item.key == "note" {
             texts.push(texts.join(" "));
         }
-        // The status of a voter may be followed by its epoch.
-        if item.key.ends_with(" status") {
+        // The status of a voter or of the controllers may be followed by an epoch.
+        if item.key.ends_with(" status") || item.key.contains(" controllers ") {
             texts.extend(texts.first().and_then(|text| Some(text.split_once(", ")?.0.to_owned())));
         }
         for entry in
