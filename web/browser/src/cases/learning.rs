@@ -16,8 +16,8 @@ fn explains_signs(page: &mut Page) -> Result<()> {
     const TIP: &str = "document.querySelector('[data-testid=scene-tip]')?.textContent";
     page.run("kraftscope.pause()", &[])?;
     page.wait_for_paint()?;
-    let point = "const thing = document.querySelector(arguments[0]), { x, y } = thing.getBoundingClientRect();
-        thing.dispatchEvent(new PointerEvent('pointermove', { bubbles: true, pointerType: 'mouse', clientX: x + 9, clientY: y + 9 }))";
+    let point = "const thing = document.querySelector(arguments[0]), { x, bottom } = thing.getBoundingClientRect();
+        thing.dispatchEvent(new PointerEvent('pointermove', { bubbles: true, pointerType: 'mouse', clientX: x + 9, clientY: bottom - 4 }))";
     page.run(point, &[json!(thing("orders-0 on broker 1"))])?;
     page.wait_until(&format!("{TIP}?.includes('Leader, in ISR')"))?;
     let stops = "document.querySelectorAll('.sc-target[tabindex=\"0\"]').length";

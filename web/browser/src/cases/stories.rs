@@ -47,6 +47,8 @@ fn sends_own_record(page: &mut Page) -> Result<()> {
     page.click("send-menu")?;
     page.click("do-send-own")?;
     page.type_into("own-record-input", "<b>pizza")?;
+    page.reload()?;
+    page.wait_until("document.querySelector('[data-testid=own-record-input]')?.value === '<b>pizza'")?;
     page.press(&["Enter"])?;
     page.wait_until("!document.querySelector('[data-testid=own-record-input]')")?;
     page.select("scene-picker", "partition orders-0")?;

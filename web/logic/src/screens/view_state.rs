@@ -4,8 +4,8 @@
 //! copy of any work.
 
 use crate::storage;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
 use std::ops::{Deref, DerefMut};
 
@@ -34,6 +34,14 @@ pub trait View: Default + Serialize + DeserializeOwned {
     fn store_of(&self, name: &str) {
         store(&Self::key_of(name), self);
     }
+}
+
+/// What has been typed or chosen in a dialogue's field, which is stored under the field's id.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct FieldValue(pub String);
+
+impl View for FieldValue {
+    const KEY: &str = "view.field";
 }
 
 /// A [`View`] that knows whether it has to be stored again.

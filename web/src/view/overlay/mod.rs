@@ -7,6 +7,7 @@ mod menu;
 mod own_record;
 mod popup;
 mod share;
+mod stored_field;
 mod until;
 
 pub(crate) use branches::{branch_button, branch_label};

@@ -1,6 +1,7 @@
 //! Sends a record whose value the user types.
 
 use super::dialogue;
+use super::stored_field::{use_stored_field, value_of};
 use crate::i18n::{Lang, tr};
 use crate::input::menu::sending::own_record;
 use crate::model::ActMsg;
@@ -11,6 +12,7 @@ use yew::prelude::*;
 
 /// A longer value would not fit a record in the picture.
 const MAX_LENGTH: &str = "12";
+const FIELD: &str = "own-record-input";
 
 #[derive(Clone, Debug, PartialEq, Properties)]
 pub(super) struct OwnRecordProps {
@@ -22,20 +24,20 @@ pub(super) struct OwnRecordProps {
 #[component]
 pub(super) fn OwnRecord(props: &OwnRecordProps) -> Html {
     let OwnRecordProps { lang, producer, send } = props.clone();
-    let text = use_mut_ref(String::new);
+    let (text, set_text) = use_stored_field(FIELD);
     let is_refused = use_state(|| false);
-    let oninput = {
-        let text = text.clone();
-        Callback::from(move |event: InputEvent| *text.borrow_mut() = dom::typed(&event))
-    };
+    let oninput = set_text.reform(|event: InputEvent| dom::typed(&event));
     let onsubmit = {
         let is_refused = is_refused.clone();
         let send = send.clone();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            let action = own_record(producer, &text.borrow(), &send.store().model());
+            let action = own_record(producer, &value_of(FIELD), &send.store().model());
             match action {
-                Some(action) => send.now(ActMsg::Do(vec![action])),
+                Some(action) => {
+                    set_text.emit(String::new());
+                    send.now(ActMsg::Do(vec![action]));
+                }
                 None => is_refused.set(true),
             }
         })
@@ -43,7 +45,7 @@ pub(super) fn OwnRecord(props: &OwnRecordProps) -> Html {
     let body = html! {
         <>
             <form class="row" {onsubmit}>
-                <input class="field wide-field" id="own-record-input" data-testid="own-record-input" {oninput} maxlength={MAX_LENGTH}
+                <input class="field wide-field" id={FIELD} data-testid={FIELD} value={text} {oninput} maxlength={MAX_LENGTH}
                     placeholder={tr(lang, "own-record.placeholder")} aria-label={tr(lang, "own-record.value")} autocomplete="off" />
                 <button class="button primary" data-testid="own-record-send">{ tr(lang, "scene.send") }</button>
             </form>

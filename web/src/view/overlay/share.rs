@@ -6,6 +6,8 @@ use crate::activities::challenge::task::TaskMsg;
 use crate::i18n::{Lang, tr};
 use crate::links::is_local;
 use crate::model::{LinkMsg, Msg, RunMsg};
+use crate::platform::dom;
+use crate::screens::view_state::{FieldValue, View};
 use crate::view::props::Dispatcher;
 use crate::widgets::long_link_warning;
 use yew::prelude::*;
@@ -110,16 +112,24 @@ fn export_row(lang: Lang, kind: &'static str, forms: &[&'static str], send: &Dis
 }
 
 fn choice(lang: Lang, name: &'static str, values: &[&'static str]) -> Html {
+    let id = format!("export-{name}");
+    // The contents follow the screen, so only the other options are kept.
+    let stored = FieldValue::load_of(&id).0;
+    let chosen = values.iter().find(|value| **value == stored && name != "picture").or(values.first());
+    let onchange = {
+        let id = id.clone();
+        Callback::from(move |event: Event| FieldValue(dom::changed(&event)).store_of(&id))
+    };
     let option = |value: &&'static str| {
         let words = match name {
             "width" => format!("{value} px"),
             _ => tr(lang, &format!("export.{name}.{value}")),
         };
-        html! { <option key={*value} value={*value} selected={values.first() == Some(value)}>{ words }</option> }
+        html! { <option key={*value} value={*value} selected={chosen == Some(value)}>{ words }</option> }
     };
     let title = tr(lang, &format!("export.{name}.title"));
     html! {
-        <select class="field" {name} id={format!("export-{name}")} data-testid={format!("export-{name}")} title={title.clone()} aria-label={title}>{ for values.iter().map(option) }</select>
+        <select class="field" {name} id={id.clone()} data-testid={id} {onchange} title={title.clone()} aria-label={title}>{ for values.iter().map(option) }</select>
     }
 }
 

@@ -1,12 +1,15 @@
 //! Runs until a condition holds: either a common preset or any condition in scenario text.
 
 use super::dialogue;
+use super::stored_field::{use_stored_field, value_of};
 use crate::i18n::{Lang, tr};
 use crate::model::TimeMsg;
 use crate::platform::dom;
 use crate::run::conditions;
 use crate::view::props::Dispatcher;
 use yew::prelude::*;
+
+const FIELD: &str = "until-input";
 
 #[derive(Clone, Debug, PartialEq, Properties)]
 pub(super) struct UntilProps {
@@ -17,17 +20,13 @@ pub(super) struct UntilProps {
 #[component]
 pub(super) fn Until(props: &UntilProps) -> Html {
     let UntilProps { lang, send } = props.clone();
-    let text = use_state(String::new);
-    let oninput = {
-        let text = text.clone();
-        Callback::from(move |event: InputEvent| text.set(dom::typed(&event)))
-    };
+    let (text, set_text) = use_stored_field(FIELD);
+    let oninput = set_text.reform(|event: InputEvent| dom::typed(&event));
     let onsubmit = {
-        let text = text.clone();
         let send = send.clone();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            send.now(TimeMsg::Until((*text).clone()));
+            send.now(TimeMsg::Until(value_of(FIELD)));
         })
     };
     let mode = send.store().model().session.genesis().mode;
@@ -41,15 +40,14 @@ pub(super) fn Until(props: &UntilProps) -> Html {
         }
     });
     let examples = conditions::examples(mode).into_iter().map(|example| {
-        let text = text.clone();
-        let onclick = Callback::from(move |_| text.set(example.to_owned()));
+        let onclick = set_text.reform(|_| example.to_owned());
         html! { <button key={example} class="button quiet small mono" {onclick}>{ example }</button> }
     });
     let body = html! {
         <>
             <div class="choices">{ for choices }</div>
             <form class="row" {onsubmit}>
-                <input class="field wide-field mono" id="until-input" data-testid="until-input" value={(*text).clone()} {oninput}
+                <input class="field wide-field mono" id={FIELD} data-testid={FIELD} value={text} {oninput}
                     placeholder={tr(lang, "until.placeholder")} aria-label={tr(lang, "until.free")} autocomplete="off" spellcheck="false" />
                 <button class="button primary" data-testid="until-go">{ tr(lang, "until.go") }</button>
             </form>

@@ -200,8 +200,11 @@ impl Plans {
         }
     }
 
-    /// Returns to the built-in plan, or deletes the lecturer's own.
+    /// Returns to the built-in plan, or deletes the lecturer's own. A version that is not on the screen is not deleted.
     pub(super) fn discard(&mut self, cx: &mut Context<'_>) {
+        if self.later_version().is_some() {
+            return;
+        }
         let Some((name, (address, _))) = self.opened().map(shelf::name_of).zip(self.key.clone()) else {
             return;
         };

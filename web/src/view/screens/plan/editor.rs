@@ -194,7 +194,7 @@ fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
         } else {
             button("plan-copy", "", tr(lang, "plan.copy"), link.on_click(PlanEditorMsg::Copy(false)))
         },
-        if is_edited {
+        if is_edited && plans.later_version().is_none() {
             button("plan-reset", "quiet", tr(lang, discard), link.on_click(PlanEditorMsg::Reset))
         } else {
             Html::default()

@@ -133,6 +133,15 @@ fn an_earlier_version_leads_to_the_latest_and_makes_no_copy_until_it_is_edited()
 }
 
 #[test]
+fn an_earlier_version_cannot_delete_the_latest() {
+    let mut page = titled("Monday");
+    let earlier = link(&page);
+    page.send(PlanEditorMsg::Title("Tuesday".into()));
+    TestPage::open(&earlier).send(PlanEditorMsg::Reset);
+    assert_eq!(stored_titles(), ["Tuesday"]);
+}
+
+#[test]
 fn text_that_is_typed_just_before_a_reload_is_stored_and_shown() {
     let mut page = TestPage::open("plan=blank");
     for typed in ["First words", "First words, and more"] {
