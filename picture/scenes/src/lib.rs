@@ -46,7 +46,7 @@ pub use state::partitions::high_watermark;
 pub use state::wire;
 pub use state::{belief, choice, guess, packet};
 
-pub use motion::Animation;
+pub use motion::{Animation, Easing, Transit};
 pub use parts::canvas::{NARROW_BELOW, WIDE};
 pub use parts::handles::countdown_hit;
 pub use parts::landmarks::Landmarks;

@@ -75,8 +75,18 @@ impl HiddenStage {
             settings: Vec::new(),
             ..shown
         };
-        let tick =
-            Tick { time, now, shot, playing: false, layout: Layout::Exact, reduced_motion: false, wall: 0.0 };
+        let is_on_screen = shot.is_none() && (subject, time) == (model.subject(), model.player.time());
+        let transits = if is_on_screen { model.transits().map(Into::into) } else { None };
+        let tick = Tick {
+            time,
+            now,
+            shot,
+            transits,
+            playing: false,
+            layout: Layout::Exact,
+            reduced_motion: false,
+            wall: 0.0,
+        };
         HiddenStage { scene: Renderer::<Scene>::with_root_and_props(host, props).render(), frames, tick }
     }
 }

@@ -267,7 +267,7 @@ fn a_link_opens_the_same_row() {
 #[test]
 fn writes_with_acks_0_into_a_cut_link_have_a_sequence_at_every_moment() {
     let mut empty = Vec::new();
-    for mut model in [Model::for_newcomer(Lang::English, Theme::Auto), Model::steady()] {
+    for mut model in [Model::idle(), Model::steady()] {
         for fault in ["cut producer-1 broker-1", "isolate broker-1"] {
             for line in [
                 "heal all",

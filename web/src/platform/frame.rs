@@ -4,7 +4,7 @@
 use super::{frame_loop, prerender};
 use crate::run::reel::Shot;
 use kraftscope_core::time::Time;
-use kraftscope_scenes::Snapshot;
+use kraftscope_scenes::{Snapshot, Transit};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
@@ -17,6 +17,8 @@ pub struct Tick {
     pub now: Snapshot,
     /// The beat on the screen.
     pub shot: Option<Shot>,
+    /// The messages on the wires, at the continuous pace.
+    pub transits: Option<Rc<[Transit]>>,
     /// Whether the run is playing.
     pub playing: bool,
     /// Which layout a frame of a wait uses.

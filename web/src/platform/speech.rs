@@ -22,11 +22,11 @@ const SOURCES: &str = ".narration-words, .moment, .strip-words, .cmp-result [dat
     .old-rule, .notice[data-bad=false]:not([data-key='notice.done']) > span, #lesson-main.primary[aria-disabled=false]";
 /// The alerts that an open dialog hides from a screen reader. Its live region repeats them.
 const COVERED_ALERTS: &str = ":is([role=alert], .notice[role=status]):not([aria-modal=true] *)";
-/// Controls, the heading that gets the focus, and reminders of what has been said.
+/// Controls, the heading that gets the focus, reminders of what has been said, and the line between turning points.
 const SKIPPED: &str = "h2, details, .term-tip, .premise, .prediction, .strip-prediction, \
     .why-button, .drill-actions, #drill-main, .skip-link, .busy, [data-testid=checking], [aria-hidden=true], \
-    [data-testid=notice-dismiss]";
-const CAPTIONS: &str = "[data-testid=sentence], .key-caption, .strip-key";
+    [data-testid=notice-dismiss], [data-steady]";
+const CAPTIONS: &str = "[data-testid=sentence], .earlier > span, .key-caption, .strip-key";
 const REASONS: &str = "[data-testid=why-line], .key-why, .strip-moment > .strip-why, .routine, .stuck";
 const BLOCKS: &str = "h3, h4, p, li, div, button, .finish > *, .finish a";
 

@@ -416,7 +416,8 @@ impl Store {
             let layout = self.choose_layout(&model, is_copying);
             let for_beats =
                 if is_deferred || is_copying || layout == Layout::Renewed { 0.0 } else { BEATS_PER_FRAME };
-            let until = if model.plays_beats() { clock() + for_beats } else { wall + EVENTS_PER_FRAME };
+            let has_slices = model.plays_beats() || model.flows();
+            let until = if has_slices { clock() + for_beats } else { wall + EVENTS_PER_FRAME };
             let happened = model.pass(passed, || clock() < until);
             let found = model.panels.tab == Tab::Events && model.panels.dock_open && model.search_events();
             let faded = model.fade(passed);
@@ -434,7 +435,9 @@ impl Store {
             self.has_unsaved_changes.set(true);
         }
         let is_late = clock() - wall > BUSY_FRAME || self.model().session.is_large();
-        let is_busy = is_late && self.model().playback.is_playing() && self.model().plays_beats();
+        let is_busy = is_late
+            && self.model().playback.is_playing()
+            && (self.model().plays_beats() || self.model().flows());
         if is_deferred || ((changed || has_news) && !is_busy) {
             self.redraw();
         } else {

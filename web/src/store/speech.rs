@@ -35,7 +35,7 @@ impl Store {
 
 fn reading(model: &Model) -> Reading {
     let card = if model.page.is_none() { model.profile().card } else { None };
-    let playback = match (model.playback.is_playing(), model.plays_beats()) {
+    let playback = match (model.playback.is_playing(), model.plays_beats() || model.flows()) {
         (false, _) => Playback::Paused,
         (true, true) => Playback::Beats,
         (true, false) => Playback::Events,

@@ -10,6 +10,7 @@ use crate::model::job::SYNC_SLICES;
 use crate::model::saved::SavedPage;
 use crate::model::{Model, Msg, RunMsg, Theme, WhyMsg, WidthClass};
 use crate::platform::{dom, files, history};
+use crate::run::player::Pace;
 use crate::screens::Screens;
 use crate::storage;
 use crate::storage::RunSlot;
@@ -63,8 +64,17 @@ fn is_newcomer() -> bool {
 /// The initial state for the current URL: a link's target, the stored page, or the default cluster.
 pub(crate) fn open(lang: Lang, theme: Theme) -> (Opening, Screens, RunSlot) {
     let (slot, saved) = RunSlot::open(migrate);
-    let mut opening = content(if is_fresh() { None } else { saved }, lang, theme);
+    let saved = if is_fresh() { None } else { saved };
+    let has_pace = saved.as_ref().is_some_and(SavedPage::has_controls);
+    let mut opening = content(saved, lang, theme);
     let model = &mut opening.model;
+    // An embedded page reports its beats to the page around it.
+    if !has_pace && !dom::is_embedded() {
+        model.player.pace = Pace::Continuous(1.0);
+    }
+    if dom::prefers_reduced_motion() && !model.welcome {
+        model.playback.pause();
+    }
     model.plain = is_plain();
     model.has_letter_keys = storage::load(LETTER_KEYS).as_deref() != Some("off");
     model.panels.width = width_class();

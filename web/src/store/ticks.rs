@@ -45,6 +45,7 @@ impl Store {
             time: model.player.time(),
             now,
             shot: if experiment::is_between_beats(&model) { None } else { model.reel.shot().cloned() },
+            transits: model.transits().map(Into::into),
             playing: model.is_moving(),
             layout: Layout::Exact,
             reduced_motion: dom::prefers_reduced_motion(),
@@ -77,7 +78,7 @@ impl Store {
             model.beside.as_ref().map(|it| (it.session.snapshot(model.subject()), it.shot(tick.time)));
         drop(model);
         if let Some((now, shot)) = beside {
-            self.beside_frames.show(&Tick { now, shot, ..*tick });
+            self.beside_frames.show(&Tick { now, shot, transits: None, ..*tick });
         }
     }
 }

@@ -47,6 +47,6 @@ impl BeliefCache {
             *origin = Rc::clone(&self.origin.as_ref()?.1);
         }
         let now = self.now.as_ref()?.1.clone();
-        Some(Tick { now, shot, ..*tick })
+        Some(Tick { now, shot, transits: None, ..*tick })
     }
 }

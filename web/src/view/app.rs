@@ -407,6 +407,17 @@ pub(crate) fn narration(model: &Model, stuck: Option<String>) -> Narration {
     if let Some(caption) = compare::caption(model).or_else(|| demonstration::caption(model)) {
         return caption.into();
     }
+    if let Some(ticket) = model.ticket() {
+        // A presentation has no playback bar, and so no other *Why?*.
+        let has_button = model.presentation.is_on && model.passed_result().is_some();
+        return Narration {
+            earlier: ticket.earlier,
+            is_steady: !ticket.is_news,
+            prompt: has_button.then(|| vec![model.form_button()]),
+            stuck: if ticket.is_news { None } else { stuck },
+            ..ticket.caption.into()
+        };
+    }
     if let Some(caption) = experiment::prompt_caption(model) {
         return Narration { prompt: Some(experiment::prompt_buttons(model)), ..caption.into() };
     }
@@ -437,20 +448,17 @@ fn event_narration(model: &Model, stuck: Option<String>) -> Narration {
                     .map(|action| actions::did(words, &action))
                     .unwrap_or_default(),
                 why: tr(words.lang, "why.cut-off"),
-                source: "",
-                caption: None,
                 routine,
                 stuck,
-                prompt: None,
+                ..Narration::default()
             },
             Some((_, sentence, note, node)) => Narration {
                 sentence,
-                caption: None,
                 why: sentence::why(words, node, &note),
                 source: explain::source(&note, words.mode),
                 routine,
                 stuck,
-                prompt: None,
+                ..Narration::default()
             },
             None => Narration { sentence: routine, ..Narration::default() },
         }

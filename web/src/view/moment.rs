@@ -17,6 +17,10 @@ pub(crate) struct Narration {
     pub sentence: String,
     /// The same sentence in structured form, if it is a beat's caption.
     pub caption: Option<Caption>,
+    /// The turning points before it, which are still being read.
+    pub earlier: Vec<String>,
+    /// Whether it only says what goes on between turning points.
+    pub is_steady: bool,
     /// The reason for it.
     pub why: String,
     /// KIP or Kafka class.
@@ -58,7 +62,8 @@ pub(crate) fn moment(props: &MomentProps) -> Html {
     let MomentProps { lang, narration, busy, checked, send } = props.clone();
     html! {
         <div class={classes!("moment", narration.prompt.is_some().then_some("is-prompt"))}>
-            <p class="sentence" title={(!narration.source.is_empty()).then_some(narration.source)}>
+            { earlier(&narration) }
+            <p class="sentence" data-steady={narration.is_steady.then_some("")} title={(!narration.source.is_empty()).then_some(narration.source)}>
                 <span data-testid="sentence">{ narration.caption.as_ref().map_or_else(|| html! { { narration.sentence } }, sentence) }</span>
                 if !narration.why.is_empty() { <span class="why" data-testid="why-line">{ " " }{ narration.why }</span> }
             </p>
@@ -70,6 +75,17 @@ pub(crate) fn moment(props: &MomentProps) -> Html {
             }
             { for busy.map(|busy| progress(lang, &busy, &send)) }
         </div>
+    }
+}
+
+/// The line above the caption.
+pub(crate) fn earlier(narration: &Narration) -> Html {
+    html! {
+        if !narration.earlier.is_empty() {
+            <p class="earlier" data-testid="earlier">
+                { for narration.earlier.iter().map(|line| html! { <span>{ line }{ " " }</span> }) }
+            </p>
+        }
     }
 }
 

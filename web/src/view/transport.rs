@@ -35,6 +35,7 @@ pub(crate) fn transport(model: &Model, narration: Narration, send: &Dispatcher) 
         lang,
         pace: model.player.pace,
         reached: if model.playback.is_playing() { model.player.reached() } else { None },
+        hurry: model.hurry(),
         send: send.clone(),
     };
     html! {
@@ -54,15 +55,20 @@ struct TimeProps {
     lang: Lang,
     pace: Pace,
     reached: Option<f64>,
+    /// How many times faster a long wait runs.
+    hurry: Option<u32>,
     send: Dispatcher,
 }
 
 /// The clock and the speed. `reached` is the actual speed, if the machine cannot sustain the chosen one.
 fn time(props: &TimeProps) -> Html {
-    let TimeProps { lang, pace, reached, send } = props;
+    let TimeProps { lang, pace, reached, hurry, send } = props;
     let reached =
         reached.map(|factor| if factor < 10.0 { format!("{factor:.1}") } else { format!("{factor:.0}") });
-    let speed = format!("{} {}×", tr(*lang, "transport.speed"), pace.factor());
+    let speed = match hurry {
+        Some(hurry) => count(*lang, "transport.hurry", pace.factor() * f64::from(*hurry)),
+        None => format!("{} {}×", tr(*lang, "transport.speed"), pace.factor()),
+    };
     html! {
         <div class="where">
             <Clock send={send.clone()} />
@@ -83,44 +89,22 @@ pub(crate) fn steps(lang: Lang, chosen: StepSize, send: &Dispatcher) -> Html {
     select("step-size", tr(lang, "transport.step"), options.into(), chosen.name(), onchange)
 }
 
-/// The option value for a pace, such as `a 2` or `c 0.1`.
-fn pace_value(pace: Pace) -> String {
-    let kind = match pace {
-        Pace::Beats(_) => 'b',
-        Pace::Adaptive(_) => 'a',
-        Pace::Constant(_) => 'c',
-    };
-    format!("{kind} {}", pace.factor())
+/// The selector of the pace.
+pub(super) fn paces(lang: Lang, chosen: Pace, send: &Dispatcher) -> Html {
+    let onchange = send.on_change(move |name| {
+        TimeMsg::SetPace(Pace::ALL.into_iter().find(|pace| pace.name() == name).unwrap_or(chosen))
+    });
+    let options =
+        Pace::ALL.map(|pace| (pace.name().to_owned(), tr(lang, &format!("transport.{}", pace.name()))));
+    select("pace", tr(lang, "transport.pace"), options.into(), chosen.name(), onchange)
 }
 
-fn pace_of(value: &str) -> Pace {
-    let all = [Pace::ADAPTIVE.map(Pace::Beats), Pace::ADAPTIVE.map(Pace::Adaptive)].into_iter().flatten();
-    let found = all.chain(Pace::CONSTANT.map(Pace::Constant)).find(|pace| pace_value(*pace) == value);
-    found.unwrap_or(Pace::Adaptive(1.0))
-}
-
-/// The playback speed selector.
-pub(super) fn paces(lang: Lang, chosen: Pace, live: bool, send: &Dispatcher) -> Html {
-    let onchange = send.on_change(|value| TimeMsg::SetPace(pace_of(&value)));
-    let group = |key: &str, paces: Vec<Pace>| {
-        let label = tr(lang, key);
-        html! {
-            <optgroup label={label.clone()}>
-                { for paces.into_iter().map(|pace| html! {
-                    <option key={pace_value(pace)} value={pace_value(pace)} selected={pace == chosen}>
-                        { format!("{label} × {}", pace.factor()) }
-                    </option>
-                }) }
-            </optgroup>
-        }
-    };
-    html! {
-        <select class="field" data-testid="pace" aria-label={tr(lang, "transport.pace")} title={tr(lang, "transport.pace.title")} {onchange}>
-            if !live { { group("transport.beats", Pace::ADAPTIVE.map(Pace::Beats).to_vec()) } }
-            if !live { { group("transport.adaptive", Pace::ADAPTIVE.map(Pace::Adaptive).to_vec()) } }
-            { group("transport.constant", Pace::CONSTANT.into_iter().filter(|pace| !live || *pace <= 1.0).map(Pace::Constant).collect()) }
-        </select>
-    }
+/// The selector of the speed within a pace.
+pub(super) fn speeds(lang: Lang, pace: Pace, is_live: bool, send: &Dispatcher) -> Html {
+    let onchange =
+        send.on_change(move |value| TimeMsg::SetPace(value.parse().map_or(pace, |it| pace.at(it))));
+    let options = pace.factors(is_live).iter().map(|factor| (factor.to_string(), format!("× {factor}")));
+    select("speed", tr(lang, "transport.speed"), options.collect(), &pace.factor().to_string(), onchange)
 }
 
 /// `00:02:30.005`, as in the logs of an incident, whose run starts at midnight.

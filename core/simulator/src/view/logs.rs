@@ -17,6 +17,18 @@ use kraftscope_protocol::replication::cleaner::CompactionKey;
 use kraftscope_protocol::segments::{Segment, Segments};
 
 impl Sim {
+    /// The entry at this offset of a replica's log, as one that is not known to be committed.
+    pub(crate) fn cell_view(
+        &self,
+        partition: TopicPartition,
+        broker: NodeId,
+        offset: Offset,
+    ) -> Option<CellView> {
+        let log = disk(self, broker)?.replicas.get(&partition)?;
+        let truth = self.world().truth()?;
+        replica(self, (truth, partition), log, || None, Offset(0), offset..offset.next()).cells.pop()
+    }
+
     /// A replica's log with only the entry at this offset, for an entry that is too old for [`Sim::view`].
     pub fn log_view_at(&self, row: &PartitionView, copy: &ReplicaView, offset: Offset) -> Option<LogView> {
         let log_of = |broker| disk(self, broker)?.replicas.get(&row.partition);

@@ -5,7 +5,7 @@ use crate::arrow::{Arrow, ArrowId};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
 use crate::parts::handles::{self, Handles};
-use crate::parts::slots::Label;
+use crate::parts::slots::{Label, Slot};
 use crate::parts::stranded::resting_point;
 use crate::parts::token::{ARROWHEAD, ICON};
 use crate::parts::tracks::{Route, SIGN};
@@ -15,7 +15,7 @@ use crate::picture::layout::stroke;
 use crate::picture::place::Place;
 use crate::picture::strobe::Strobe;
 use crate::picture::timing::{ease, within};
-use crate::picture::{Form, Layer, Paint, Shape};
+use crate::picture::{Form, Item, Layer, Paint, Shape, idle_key};
 use crate::script::{Callout, Track, Trip};
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
@@ -33,6 +33,8 @@ const GLOW: f64 = 0.14;
 const THROB: f64 = 0.3;
 /// The width of the pipe of records at its wide end.
 const PIPE_WIDTH: f64 = 9.0;
+/// The most messages that are named while the run is paused.
+const MAX_MESSAGE_NAMES: usize = 4;
 
 /// Routine messages of one kind between two places.
 pub(crate) struct Stream {
@@ -92,18 +94,15 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
     let mut handles = Handles::default();
     for (index, stream) in streams.iter().enumerate() {
         let pulse = stream.first;
-        let Route { path, entry, exit } = stream.route;
+        let Route { path, entry, .. } = stream.route;
         if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.from) {
             // Nothing leaves it, and its label says so.
             continue;
         }
-        let (icon, tone) = look(pulse);
+        let (_, tone) = look(pulse);
         stream.add_button(canvas, &mut handles);
-        let mut reach = exit - entry;
-        if pulse.cargo == Cargo::Blocked {
-            let cross = links::fault_point(canvas, stream.route, [pulse.from, pulse.to]);
-            reach = (path.nearest(cross) - SIGN / path.length().max(1.0) - entry).max(0.0);
-        } else {
+        let reach = reach(canvas, pulse, stream.route);
+        if pulse.cargo != Cargo::Blocked {
             canvas.add(format!("route {index}"), Layer::Wire, None, wire(canvas, pulse, path, tone));
             // A click on a standing wire is about its link.
             if !is_standing(canvas, path) {
@@ -119,29 +118,46 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
                 Cargo::Heartbeat | Cargo::Fetch | Cargo::Blocked => entry,
             });
             handles.sign(stream.id, at);
-            let icon = Shape::icon(icon, at, if icon == HEART { throb(along) } else { ICON }, tone);
-            canvas.add(format!("pulse {index}"), Layer::Cargo, None, vec![icon]);
+            canvas.add(format!("pulse {index}"), Layer::Cargo, None, vec![icon(look(pulse), at, along)]);
         }
-        if pulse.cargo == Cargo::Heartbeat
-            && !pulse.is_raft_heartbeat()
-            && let Some(along) = stream.along(progress)
-        {
-            beat_at_ring(canvas, pulse.from, along);
-        }
-        if pulse.cargo == Cargo::Heartbeat
-            && let Some(since) = stream.since_arrival(progress)
-        {
-            if pulse.is_raft_heartbeat() {
-                restart(canvas, pulse.to, since);
-            } else {
-                refill(canvas, pulse.from, since);
-            }
-        }
+        draw_effect(canvas, pulse, stream.along(progress), stream.since_arrival(progress));
     }
     handles.add_to(&mut canvas.picture);
     let timer = beat.countdown.and_then(|timer| canvas.tracks.timer_area(canvas, timer));
     label_wires(canvas, &mut streams, timer);
     label(canvas, &streams);
+}
+
+/// The fraction of its route that a routine message covers. A blocked one stops before the cut.
+pub(super) fn reach(canvas: &Canvas<'_>, pulse: Pulse, route: Route) -> f64 {
+    let Route { path, entry, exit } = route;
+    if pulse.cargo != Cargo::Blocked {
+        return exit - entry;
+    }
+    let cross = links::fault_point(canvas, route, [pulse.from, pulse.to]);
+    (path.nearest(cross) - SIGN / path.length().max(1.0) - entry).max(0.0)
+}
+
+/// The sign of a routine message that has come this far. A heart beats twice on its way.
+pub(super) fn icon((icon, tone): (&'static str, Paint), at: Point, along: f64) -> Shape {
+    let throb = if icon == HEART { THROB * (along * TAU).sin().abs() } else { 0.0 };
+    Shape::icon(icon, at, ICON + throb, tone)
+}
+
+/// Shows in a ring that a heartbeat has come this far, and how much of the glow after its arrival has passed.
+pub(super) fn draw_effect(canvas: &mut Canvas<'_>, pulse: Pulse, along: Option<f64>, glow: Option<f64>) {
+    if pulse.is_raft_heartbeat() {
+        if let Some(since) = glow {
+            restart(canvas, pulse.to, since);
+        }
+    } else if pulse.cargo == Cargo::Heartbeat {
+        if let Some(along) = along {
+            beat_at_ring(canvas, pulse.from, along);
+        }
+        if let Some(since) = glow {
+            refill(canvas, pulse.from, since);
+        }
+    }
 }
 
 /// Names routine messages beside their wires, where the scene has room. Equal ones share a label.
@@ -196,6 +212,22 @@ pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
         }
     }
     show_labels(canvas, &callouts);
+}
+
+/// Adds the first of these names of messages for each sender. None takes the place of a problem.
+pub(crate) fn name_messages(canvas: &mut Canvas<'_>, mut names: Vec<Callout>) {
+    let mut senders = Vec::new();
+    let is_problem = |item: &Item, place| {
+        item.key.starts_with(&idle_key(place)) && item.shapes.iter().any(|it| it.fill == Paint::Bad)
+    };
+    let is_free = |slot: &Slot| !canvas.picture.items.iter().any(|item| is_problem(item, slot.place));
+    names.retain(|name| {
+        let is_first = !senders.contains(&name.subject.node());
+        senders.push(name.subject.node());
+        is_first && canvas.slot(name.subject).is_some_and(is_free)
+    });
+    names.truncate(MAX_MESSAGE_NAMES);
+    show_labels(canvas, &names);
 }
 
 /// Adds labels to a picture that has no script.
@@ -285,11 +317,6 @@ pub(crate) fn look(pulse: Pulse) -> (&'static str, Paint) {
     }
 }
 
-/// The scale of a heart that has come this far. It beats twice on its way.
-pub(crate) fn throb(along: f64) -> f64 {
-    ICON + THROB * (along * TAU).sin().abs()
-}
-
 /// The heart in a session ring swells as a heartbeat leaves it.
 pub(crate) fn beat_at_ring(canvas: &mut Canvas<'_>, node: NodeId, along: f64) {
     let Some(&(_, centre, radius)) = canvas.rings.iter().find(|ring| ring.0 == node) else { return };
@@ -318,7 +345,7 @@ fn restart(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
 }
 
 /// The route of a routine message in a close-up, if the scene shows it.
-fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
+pub(crate) fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
     let is_misplaced = pulse.cargo == Cargo::Records && !canvas.conventions.shows_routine_records;
     // The rings of a Raft group's rows are election timers, and a session decides nothing there.
     let is_beside_point = canvas.is_raft_group() && pulse.to.kind() == NodeKind::Controller;

@@ -2,13 +2,18 @@
 //! its [`Conventions`](crate::parts::conventions::Conventions).
 
 mod crowning;
+mod easing;
 mod frame;
 pub(crate) mod highlights;
 pub(crate) mod lapse;
 mod removal;
+pub(crate) mod transit;
 pub(crate) mod travel;
 mod turns;
 mod words;
+
+pub use easing::Easing;
+pub use transit::Transit;
 
 use crate::geometry::{Point, Rect};
 use crate::motion::highlights::Mark;

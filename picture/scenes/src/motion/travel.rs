@@ -134,6 +134,15 @@ impl Flight {
         }
     }
 
+    /// A message that has the whole motion to itself, in a picture that does not change meanwhile.
+    pub(super) fn alone(canvas: &Canvas<'_>, message: Message, route: Route) -> Flight {
+        let reach = reach(canvas, &message, route);
+        let mut flight = Flight { span: (0.0, 1.0), reach, ..Flight::new(message, route) };
+        flight.add_token(canvas, canvas);
+        flight.delivery.take_if(|_| flight.message.is_lost);
+        flight
+    }
+
     fn add_token(&mut self, start: &Canvas<'_>, end: &Canvas<'_>) {
         let Message { token, tone, .. } = self.message;
         let delivery = self.find_delivery(start, end);

@@ -68,7 +68,7 @@ impl Picture {
 
 impl Item {
     /// The item at `t` of its change into `next`, in a picture of this width.
-    fn towards(&self, next: &Item, t: f64, width: f64) -> Item {
+    pub(crate) fn towards(&self, next: &Item, t: f64, width: f64) -> Item {
         let moved = within(t, MOVE);
         let turn = tint_span(next, width);
         let ground = |item: &Item| {
@@ -138,7 +138,7 @@ impl Shape {
     }
 
     /// The shape part of the way to `other`. What cannot change gradually changes halfway.
-    fn towards(&self, other: &Shape, t: f64) -> Shape {
+    pub(crate) fn towards(&self, other: &Shape, t: f64) -> Shape {
         let mix = |a: f64, b: f64| a + (b - a) * t;
         let mut shape = if t < 0.5 { self.clone() } else { other.clone() };
         shape.opacity = mix(self.opacity, other.opacity);

@@ -15,7 +15,8 @@ pub mod sequence;
 pub(crate) mod znodes;
 mod zookeeper;
 
-use crate::motion::lapse::{draw_clock, draw_traffic};
+use crate::motion::lapse::{draw_clock, draw_traffic, route_of};
+use crate::motion::transit::{self, Transit};
 use crate::parts::canvas::{self, Canvas, CanvasOf, Cues};
 use crate::parts::conventions::Conventions;
 use crate::parts::{self, clients, countdown, handles, links, second_hand, stranded};
@@ -38,6 +39,21 @@ impl Stage<'_> {
         parts::guesses::invite(&mut canvas);
         if self.subject == Subject::Cluster {
             cluster::traffic::flights(&mut canvas, &snapshot.view, time);
+        }
+        canvas.picture
+    }
+
+    /// The exact picture of a moment while the clock runs, or has been paused. [`Easing`](crate::Easing) joins such frames.
+    pub fn running(&self, snapshot: &Snapshot, time: Time, transits: &[Transit]) -> Picture {
+        let view = &*snapshot.view;
+        let mut canvas = self.lay_out_at_rest(None, snapshot, time);
+        countdown::draw(&mut canvas, snapshot.overdue(time), time);
+        transit::draw(&mut canvas, view, transits, |canvas, pulse| match self.subject {
+            Subject::Cluster if canvas.partition.is_none() => cluster::traffic::routes(canvas, view, pulse),
+            _ => Vec::from_iter(route_of(canvas, pulse)),
+        });
+        if self.viewer.is_paused {
+            transit::label(&mut canvas, view, transits);
         }
         canvas.picture
     }

@@ -68,7 +68,7 @@ pub(crate) enum Load {
 }
 
 impl Message {
-    pub(super) fn new(
+    pub(crate) fn new(
         from: impl Into<Place>,
         to: impl Into<Place>,
         phase: Phase,
@@ -110,7 +110,7 @@ impl Message {
 
 impl Token {
     /// A longer number is only in the label.
-    pub(super) const fn number(number: u64) -> Token {
+    pub(crate) const fn number(number: u64) -> Token {
         if number < 100 { Token::Number(number) } else { Token::Plain }
     }
 }

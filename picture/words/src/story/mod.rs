@@ -41,6 +41,27 @@ pub fn has_stops(subject: Subject, passage: &Passage) -> bool {
     passage.stops.iter().any(|stop| scope::has_service(subject, stop.service))
 }
 
+/// One sentence for each kind of turning point in a passage, for a playback without beats.
+pub fn news(words: &Words<'_>, subject: Subject, passage: &Passage) -> Vec<Caption> {
+    let is_told = |point: &&TurningPoint| {
+        scope::has_turn(subject, words.mode, &point.turn) && !is_overtaken(point, passage)
+    };
+    let points = Vec::from_iter(passage.points.iter().filter(is_told).cloned());
+    standalone(Narrator { words, subject, kind: Kind::Other, passage }, &points)
+}
+
+/// The sentences for what is stopped or slowed down at the end of a passage.
+pub fn obstacles(words: &Words<'_>, subject: Subject, passage: &Passage) -> Vec<Caption> {
+    standalone(Narrator { words, subject, kind: Kind::Idle, passage }, &[])
+}
+
+fn standalone(narrator: Narrator<'_>, points: &[TurningPoint]) -> Vec<Caption> {
+    let stops =
+        narrator.passage.stops.iter().filter(|stop| scope::has_service(narrator.subject, stop.service));
+    let sentences = narrator.sentences(points, &Vec::from_iter(stops));
+    sentences.into_iter().flatten().map(|sentence| sentence.caption).collect()
+}
+
 /// Completes the `usual` caption of a beat in the scene `subject`, except for what its [`loss_beat`] tells. `passage`
 /// must be the beat's, from its [`Beat::news_start`].
 pub fn tell(words: &Words<'_>, subject: Subject, beat: &Beat, usual: Caption, passage: &Passage) -> Telling {
@@ -71,7 +92,7 @@ pub fn tell_all(
     let (mut stated, untold): (Vec<_>, Vec<_>) = points.partition(|point| {
         (is_own && declared::is_stated(&key, beat, &point.turn)) || is_overtaken(point, passage)
     });
-    let narrator = Narrator { words, subject, beat, passage };
+    let narrator = Narrator { words, subject, kind: beat.kind, passage };
     let stops = Vec::from_iter(passage.stops.iter().filter(|stop| scope::has_service(subject, stop.service)));
     let [news, lasting] = narrator.sentences(&untold, &stops);
     let is_about_flow = untold.iter().any(|point| matches!(point.turn, Turn::Stop(_) | Turn::Resume(_)));
@@ -79,7 +100,7 @@ pub fn tell_all(
     if is_flowing && news.is_empty() && lasting.is_empty() {
         return Telling { caption: usual, stated };
     }
-    let own = if beat.kind == Kind::Idle && !is_flowing { narrator.time_passes() } else { usual };
+    let own = if beat.kind == Kind::Idle && !is_flowing { narrator.time_passes(beat) } else { usual };
     let why = causes::of_harms(words, &untold).unwrap_or_else(|| own.why.clone());
     let own = Sentence { caption: own, points: Vec::new() };
     let has_owners = untold.iter().any(|point| matches!(point.turn, Turn::Owner { .. }));

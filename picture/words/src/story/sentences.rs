@@ -22,7 +22,8 @@ pub(super) struct Sentence {
 pub(super) struct Narrator<'a> {
     pub(super) words: &'a Words<'a>,
     pub(super) subject: Subject,
-    pub(super) beat: &'a Beat,
+    /// The kind of beat that the sentences are added to.
+    pub(super) kind: Kind,
     pub(super) passage: &'a Passage,
 }
 
@@ -55,8 +56,9 @@ impl Narrator<'_> {
         // A stop is repeated only while time passes.
         let is_new =
             |stop: &Stop| begun.iter().any(|point| matches!(&point.turn, Turn::Stop(own) if own == stop));
-        let lasting =
-            Vec::from_iter(stops.iter().copied().filter(|stop| self.beat.is_lapse() || is_new(stop)));
+        let lasting = Vec::from_iter(
+            stops.iter().copied().filter(|stop| matches!(self.kind, Kind::Wait | Kind::Idle) || is_new(stop)),
+        );
         let mut sentences = Vec::new();
         for is_absence in [false, true] {
             let own = Vec::from_iter(lasting.iter().copied().filter(|stop| stop.is_absence() == is_absence));
@@ -66,15 +68,15 @@ impl Narrator<'_> {
                 sentences.push(Sentence { caption: self.lasting(&own), points });
             }
         }
-        if self.beat.kind == Kind::Idle && stops.is_empty() {
+        if self.kind == Kind::Idle && stops.is_empty() {
             sentences.extend(self.slowness().map(|caption| Sentence { caption, points: Vec::new() }));
         }
         [news, sentences]
     }
 
     /// The first sentence of an idle beat in which records do not simply flow.
-    pub(super) fn time_passes(&self) -> Caption {
-        let span = self.words.span(rounded(self.beat.to.time.since(self.beat.from.time)));
+    pub(super) fn time_passes(&self, beat: &Beat) -> Caption {
+        let span = self.words.span(rounded(beat.to.time.since(beat.from.time)));
         caption::from_key(self.words, "beat.idle", &[("span", span)], &[])
     }
 
@@ -200,7 +202,7 @@ impl Narrator<'_> {
     fn lasting(&self, stops: &[&Stop]) -> Caption {
         let latest = stops[0].latest();
         let has_one_state = stops.iter().all(|stop| stop.latest().state.name() == latest.state.name());
-        let key = match self.beat.kind {
+        let key = match self.kind {
             _ if stops[0].is_absence() => "story.absent",
             Kind::Wait => "story.meanwhile",
             _ if has_one_state => "story.blocked.by",

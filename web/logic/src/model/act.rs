@@ -144,6 +144,9 @@ impl Model {
         // A first visit's cluster becomes the user's own, so it moves to the sandbox, which has the scrubber.
         self.welcome &= self.is_guided();
         self.show_scene(Subject::Quorum);
+        if self.flows() {
+            self.playback.pause();
+        }
         self.act(&[Action::Crash(controller, Loss::Nothing)]);
         // A live cluster does not wait, and a refusal or a fork has its own notice.
         if !self.is_live() && self.notice.as_ref().is_none_or(|notice| notice.key == "notice.done") {
@@ -170,17 +173,7 @@ impl Model {
         if self.refuses(refusal) {
             return;
         }
-        self.player.notice();
-        let line = self.words(|words| {
-            let joint = self.session.joint_sentence(words, self.player.time(), actions);
-            let joint = joint.or_else(|| match ActionGroup::all(actions).as_slice() {
-                [group] if actions.len() > 1 => {
-                    Some(words.tell("notice.together", &[("what", capital(&group.phrase(words)))]))
-                }
-                _ => None,
-            });
-            joint.or_else(|| actions.first().map(|action| actions::did(words, action))).unwrap_or_default()
-        });
+        let line = self.action_sentence(self.player.time(), actions);
         let before = self.session.history().sim().clone();
         let position = self.position();
         let withdrawn = experiment::withdraw_follow_up(self);
@@ -213,9 +206,13 @@ impl Model {
         }
     }
 
-    /// Shows the actions that have led from `before` to the cursor as a beat. In free play, a record leaves at once.
+    /// Shows the actions that have led from `before` to the cursor as a beat. In free play, a record leaves at once. A
+    /// cluster that runs continuously does not stop for them.
     pub(super) fn show_action(&mut self, before: Sim) {
         self.find_key_records();
+        if self.flows() {
+            return;
+        }
         let is_send = self.session.log().is_some_and(|log| sending::is_send(log.action));
         let is_free = experiment::scope(self) == Some(Scope::Free);
         if is_send && is_free && self.moves_by_beats() && !self.session.is_large() {
@@ -347,6 +344,20 @@ impl Model {
 }
 
 impl Context {
+    /// One sentence for the actions at one instant.
+    pub(super) fn action_sentence(&self, time: Time, actions: &[Action]) -> String {
+        self.words(|words| {
+            let joint = self.session.joint_sentence(words, time, actions);
+            let joint = joint.or_else(|| match ActionGroup::all(actions).as_slice() {
+                [group] if actions.len() > 1 => {
+                    Some(words.tell("notice.together", &[("what", capital(&group.phrase(words)))]))
+                }
+                _ => None,
+            });
+            joint.or_else(|| actions.first().map(|action| actions::did(words, action))).unwrap_or_default()
+        })
+    }
+
     /// Closes the context menu, or a dialog that it has opened. Returns whether it was open.
     pub fn close_menu(&mut self) -> bool {
         self.overlay

@@ -20,6 +20,7 @@ pub mod experiment;
 pub mod export;
 mod feed;
 pub mod filter;
+pub mod flow;
 pub mod job;
 pub mod journey;
 pub mod link;
@@ -138,6 +139,9 @@ impl Model {
     /// Applies a message and returns the effects for the browser to perform.
     pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
         self.catch_up();
+        if let Some(flow) = &mut self.flow {
+            flow.unattended_ms = 0.0;
+        }
         self.playback.report(Report::Interrupted);
         if matches!(msg, Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_))) {
             self.close_menu();

@@ -7,6 +7,7 @@ use super::saved::{SavedActivity, SavedStage};
 use super::{Context, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
+use crate::run::sending::STEADY_INTERVAL;
 use crate::run::session::has_actions;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::time::Span;
@@ -69,12 +70,19 @@ impl Activity for Home {
     }
 }
 
-/// A new visitor's cluster: the first screen's, but its producer sends only what the user tells it to.
+/// A new visitor's cluster: the first screen's, with a record every two seconds.
 pub fn sandbox_genesis() -> Genesis {
+    with_interval(STEADY_INTERVAL)
+}
+
+/// The same with a producer that sends only what it is told to.
+pub fn idle_genesis() -> Genesis {
+    with_interval(Span::ZERO)
+}
+
+fn with_interval(interval: Span) -> Genesis {
     let mut genesis = welcome::genesis();
-    for producer in &mut genesis.producers {
-        producer.interval = Span::ZERO;
-    }
+    genesis.producers.iter_mut().for_each(|producer| producer.interval = interval);
     genesis
 }
 
@@ -186,6 +194,7 @@ impl Model {
         if is_elsewhere
             && !self.is_live()
             && self.job.is_none()
+            && !self.player.reduces_motion
             && self.session.shown_interventions().is_empty()
         {
             self.playback.play();

@@ -197,6 +197,10 @@ impl Model {
 
     pub(crate) fn asked(&mut self, ask: Ask) -> Vec<Effect> {
         match ask {
+            Ask::Point(is_on_message) => {
+                self.is_pointing_at_message = is_on_message;
+                Vec::new()
+            }
             Ask::Select(selected) => {
                 self.selected = selected;
                 Vec::new()

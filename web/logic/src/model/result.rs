@@ -65,6 +65,13 @@ impl Model {
     /// Opens or closes the form. Returns the effects if it has handled the message.
     pub(super) fn steer_result(&mut self, msg: &Msg) -> Option<Vec<Effect>> {
         let is_own = self.origin().is_none() && self.overlay.is_none() && !self.presentation.lecture.black;
+        // A running cluster has gone on since its result.
+        if *msg == WhyMsg::Toggle.into()
+            && self.why.is_none()
+            && let Some(result) = self.passed_result()
+        {
+            self.hold(|model| model.session.seek(result.event));
+        }
         let is_open = match msg {
             Msg::Why(WhyMsg::Toggle) if self.shows_form() => false,
             Msg::Why(WhyMsg::Toggle) if self.why.is_none() => true,

@@ -3,7 +3,7 @@
 use super::act::NoticeArgs;
 use super::job::{Job, PlanReport};
 use super::mode::genesis_in;
-use super::navigation::sandbox_genesis;
+use super::navigation::{idle_genesis, sandbox_genesis};
 use super::restart::Restart;
 use super::{ActMsg, Context, Effect, Model, Notice, Overlay, PageMsg};
 use crate::address::Place;
@@ -143,7 +143,7 @@ impl Model {
     }
 
     fn lose_rack(&mut self) {
-        let mut genesis = genesis_in(&sandbox_genesis(), self.session.genesis().mode);
+        let mut genesis = genesis_in(&idle_genesis(), self.session.genesis().mode);
         genesis.brokers = 6;
         genesis.settings.broker_rack = Racks::parse("a,b,c,a,b,c").unwrap_or(Racks::NONE);
         for topic in &mut genesis.topics {

@@ -15,15 +15,21 @@ use super::sequence::SequenceView;
 use super::viewpoint::{Discovery, Situation};
 use super::why::WhyCard;
 use crate::address::Explanation;
+use crate::run::flow::Flow;
 use crate::run::playback::Playback;
 use crate::run::player::Player;
 use crate::run::reel::Reel;
 use crate::run::select::Selection;
 use crate::run::session::Session;
 use crate::run::variant::beside::Beside;
+use kraftscope_core::beats::{Hop, Subject};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::time::Time;
+use std::cell::RefCell;
 use std::rc::Rc;
+
+/// The version of the past, the cursor and the scene.
+type NewsKey = (u64, StepId, Subject);
 
 /// A run, and everything that refers to it.
 #[derive(Debug)]
@@ -48,6 +54,12 @@ pub struct Stage {
     pub playback: Playback,
     /// The playback clock.
     pub player: Player,
+    /// The state of continuous playback, once it has run.
+    pub(super) flow: Option<Box<Flow>>,
+    /// The news that is in flight at a paused cursor.
+    pub(super) news_at_rest: RefCell<Option<(NewsKey, Vec<Rc<Hop>>)>>,
+    /// The pointer has caught a moving message, so the clock waits.
+    pub(super) is_pointing_at_message: bool,
     /// The scene and its beats.
     pub reel: Reel,
     /// The user's own actions in this run, and the stops that follow them.
@@ -103,6 +115,9 @@ impl Stage {
             beside: None,
             playback: Playback::new(),
             player,
+            flow: None,
+            news_at_rest: RefCell::default(),
+            is_pointing_at_message: false,
             reel: Reel::default(),
             experiment: Experiment::default(),
             sequence_view: SequenceView::default(),

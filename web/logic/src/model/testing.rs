@@ -1,23 +1,19 @@
 //! Shortcuts for tests, in this crate and in the page's.
 
-use super::navigation::sandbox_genesis;
+use super::navigation::idle_genesis;
 use super::saved::SavedFrame;
 use super::{Effect, Model, Msg, TextMsg, Theme};
 use crate::i18n::Lang;
-use kraftscope_core::time::Span;
-use kraftscope_core::world::genesis::Genesis;
-
-/// The sandbox's cluster with a steady producer, as in the runs that earlier releases have saved.
-pub fn steady_genesis() -> Genesis {
-    let mut genesis = sandbox_genesis();
-    genesis.producers[0].interval = Span::secs(2);
-    genesis
-}
 
 impl Model {
-    /// A sandbox with that cluster.
+    /// A new visitor's sandbox.
     pub fn steady() -> Model {
-        Model::playing(steady_genesis(), Lang::English, Theme::Auto)
+        Model::for_newcomer(Lang::English, Theme::Auto)
+    }
+
+    /// The same with a producer that sends only what the user tells it to.
+    pub fn idle() -> Model {
+        Model::playing(idle_genesis(), Lang::English, Theme::Auto)
     }
 
     /// The default cluster, in English.

@@ -58,11 +58,11 @@ pub enum TimeMsg {
 
 impl Model {
     pub fn update_time(&mut self, msg: TimeMsg) -> Vec<Effect> {
-        self.player.notice();
         self.reel.unattended = 0.0;
         // On a phone, any notice but Undo has the caption's place, so it gives way to the next caption.
         let is_step = matches!(msg, TimeMsg::Toggle | TimeMsg::Forward | TimeMsg::Back);
         if is_step {
+            self.is_pointing_at_message = false;
             self.experiment.take_control();
         }
         if is_step && self.panels.width == super::WidthClass::Narrow {
@@ -110,8 +110,8 @@ impl Model {
             TimeMsg::SetStep(step) => self.step = step,
             TimeMsg::SetPace(pace) => self.player.pace = pace,
             TimeMsg::ToggleStops => self.player.has_stops = !self.player.has_stops,
-            TimeMsg::Faster => self.player.pace = self.player.pace.shifted(true),
-            TimeMsg::Slower => self.player.pace = self.player.pace.shifted(false),
+            TimeMsg::Faster => self.player.pace = self.player.pace.shifted(true, false),
+            TimeMsg::Slower => self.player.pace = self.player.pace.shifted(false, false),
             TimeMsg::Until(condition) => self.until(&condition),
             TimeMsg::Seek(event) => self.hold(|model| model.session.seek(event)),
             TimeMsg::SeekNote(event, note) => self.seek_note(event, note),
@@ -277,22 +277,21 @@ impl Model {
         if self.job.is_none() && self.plays_beats() {
             return self.pass_beats(wall, go_on);
         }
+        if self.job.is_none() && self.flows() {
+            return self.pass_flow(wall, go_on);
+        }
         if !self.clock_moves() || self.job.is_some() {
             return false;
         }
         self.context.stage.reel.clear(&mut self.context.stage.playback);
-        let adaptive = !matches!(self.player.pace, Pace::Constant(_));
         let before = self.session.event();
         let mut left = Some(wall);
         while let Some(wall) = left {
-            let ahead = self.session.outlook(adaptive);
+            let ahead = self.session.outlook();
             left = self.player.advance(wall, &ahead);
             if left.is_some() {
                 if !self.session.roll() {
                     break;
-                }
-                if self.session.is_news() {
-                    self.player.notice();
                 }
                 if self.playback.end().is_some_and(|end| self.session.event() >= end) {
                     self.session.arrive();
@@ -303,12 +302,7 @@ impl Model {
                 }
             }
         }
-        if let Some((from, to)) = self.player.loop_range
-            && self.player.time() > to
-        {
-            self.session.seek_time(from);
-            self.player.jump(from);
-        }
+        self.repeat_loop();
         self.session.arrive();
         self.report_move();
         self.session.event() != before
@@ -316,6 +310,16 @@ impl Model {
 }
 
 impl Context {
+    /// Returns to the start of a loop whose end has been passed.
+    pub(super) fn repeat_loop(&mut self) {
+        if let Some((from, to)) = self.player.loop_range
+            && self.player.time() > to
+        {
+            self.session.seek_time(from);
+            self.player.jump(from);
+        }
+    }
+
     /// Computes these lines, rewinds, and plays them up to the event that `find_end` chooses. Returns whether there is
     /// anything to play.
     pub(crate) fn play_script(

@@ -31,7 +31,7 @@ pub enum Playback {
     /// Only when the user steps.
     #[default]
     Paused,
-    /// Beat by beat, with time to read each caption.
+    /// With time to read each caption.
     Beats,
     /// Faster than captions can be read.
     Events,

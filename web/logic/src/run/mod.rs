@@ -6,6 +6,7 @@
 pub mod announcer;
 pub mod conditions;
 pub mod deadline;
+pub mod flow;
 pub mod marks;
 pub mod playback;
 pub mod player;

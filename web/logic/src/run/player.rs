@@ -1,30 +1,17 @@
-//! The playback clock, which maps wall time to virtual time.
+//! The pace and the displayed time, which is always the true simulated time.
 //!
 //! Kafka's timings span four orders of magnitude: a network hop takes a millisecond, and a session timeout nine
-//! seconds. No single playback rate is watchable, and changing the timings would be misleading. The *adaptive* pace
-//! gives each message enough time in flight to be followed, and compresses idle gaps logarithmically. The displayed
-//! clock always shows the true virtual time. The *constant* pace is real time multiplied by a factor.
+//! seconds. No single rate is watchable, and changing the timings would be misleading. So [`flow`](super::flow) and
+//! [`reel`](super::reel) vary the rate. The clock here has a constant one, and also moves a step of one event.
 //!
-//! The clock is pure: given the elapsed wall time and the upcoming events, it returns whether the next event is due.
+//! It is pure: given the elapsed wall time and the next event, it returns whether that event is due.
 //! Invariant: its time never passes the next event and never falls behind the last one.
 
-use kraftscope_core::time::{Span, Time};
+use kraftscope_core::time::Time;
 use serde::{Deserialize, Serialize};
 
-/// The wall milliseconds that a message takes between two nodes, at speed 1.
-const FLIGHT: f64 = 600.0;
-/// The flight time when only routine traffic is in flight (heartbeats, empty fetches).
-const ROUTINE_FLIGHT: f64 = 180.0;
-/// The wall milliseconds added to an idle gap each time its virtual length in milliseconds doubles, at speed 1.
-const GAP_PER_DOUBLING: f64 = 90.0;
 /// The duration of a single step, in wall milliseconds.
 const STEP_MS: f64 = 220.0;
-/// After this many wall milliseconds without a notable event, playback gradually speeds up.
-const SPEEDUP_DELAY_MS: f64 = 6000.0;
-/// The wall milliseconds in which the speed then doubles.
-const SPEEDUP_DOUBLING_MS: f64 = 3000.0;
-/// The maximum speed-up.
-const MAX_SPEEDUP: f64 = 16.0;
 /// A frame never counts as longer than this many milliseconds, so a suspended tab does not jump ahead.
 const MAX_FRAME_MS: f64 = 100.0;
 
@@ -37,43 +24,73 @@ const MIN_SPEED_RATIO: f64 = 0.9;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Pace {
-    /// Beat by beat, at this speed. Falls back to the adaptive pace where there are no beats.
+    /// On a clock that slows down for news, at this speed. Where that does not apply, it is [`Pace::Beats`].
+    Continuous(f64),
+    /// Beat by beat, at this speed.
     Beats(f64),
-    /// Slow flights and short gaps, multiplied by this factor.
-    Adaptive(f64),
     /// Real time, multiplied by this factor.
     Constant(f64),
 }
 
 impl Pace {
-    /// The factors offered for beats and for the adaptive pace.
-    pub const ADAPTIVE: [f64; 6] = [0.25, 0.5, 1.0, 2.0, 4.0, 16.0];
-    /// The factors offered for the constant pace.
-    pub const CONSTANT: [f64; 6] = [0.001, 0.01, 0.1, 1.0, 10.0, 100.0];
+    /// The paces of the menu, each at its usual speed.
+    pub const ALL: [Pace; 3] = [Pace::Continuous(1.0), Pace::Beats(1.0), Pace::Constant(10.0)];
+
+    /// The name used in text keys and in the menu.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Pace::Continuous(_) => "continuous",
+            Pace::Beats(_) => "beats",
+            Pace::Constant(_) => "constant",
+        }
+    }
 
     /// The speed factor.
     pub const fn factor(self) -> f64 {
         match self {
-            Pace::Beats(factor) | Pace::Adaptive(factor) | Pace::Constant(factor) => factor,
+            Pace::Continuous(factor) | Pace::Beats(factor) | Pace::Constant(factor) => factor,
         }
     }
 
-    /// The next faster or slower factor of the same kind.
+    /// The same pace at another speed.
     #[must_use]
-    pub fn shifted(self, faster: bool) -> Pace {
-        let next = |all: &[f64], factor: f64| {
-            let found = if faster {
-                all.iter().find(|f| **f > factor * 1.01)
-            } else {
-                all.iter().rev().find(|f| **f < factor * 0.99)
-            };
-            found.copied().unwrap_or(factor)
-        };
+    pub const fn at(self, factor: f64) -> Pace {
         match self {
-            Pace::Beats(factor) => Pace::Beats(next(&Pace::ADAPTIVE, factor)),
-            Pace::Adaptive(factor) => Pace::Adaptive(next(&Pace::ADAPTIVE, factor)),
-            Pace::Constant(factor) => Pace::Constant(next(&Pace::CONSTANT, factor)),
+            Pace::Continuous(_) => Pace::Continuous(factor),
+            Pace::Beats(_) => Pace::Beats(factor),
+            Pace::Constant(_) => Pace::Constant(factor),
         }
+    }
+
+    /// Whether prepared steps and the sequence play beat by beat.
+    pub const fn has_beats(self) -> bool {
+        !matches!(self, Pace::Constant(_))
+    }
+
+    /// The speed of a beat.
+    pub const fn beat_speed(self) -> f64 {
+        if self.has_beats() { self.factor() } else { 1.0 }
+    }
+
+    /// The factors that it offers, in ascending order. A live cluster cannot get ahead of its clients.
+    pub const fn factors(self, is_live: bool) -> &'static [f64] {
+        match self {
+            _ if is_live => &[0.001, 0.01, 0.1, 1.0],
+            Pace::Constant(_) => &[1.0, 10.0, 100.0],
+            Pace::Continuous(_) | Pace::Beats(_) => &[0.25, 0.5, 1.0, 2.0, 4.0],
+        }
+    }
+
+    /// The next faster or slower speed.
+    #[must_use]
+    pub fn shifted(self, faster: bool, is_live: bool) -> Pace {
+        let mut all = self.factors(is_live).iter().copied();
+        let found = if faster {
+            all.find(|factor| *factor > self.factor() * 1.01)
+        } else {
+            all.rfind(|factor| *factor < self.factor() * 0.99)
+        };
+        found.map_or(self, |factor| self.at(factor))
     }
 }
 
@@ -84,10 +101,6 @@ pub struct Outlook {
     pub now: Time,
     /// The time of the next event. `None` if nothing is left to happen.
     pub next: Option<Time>,
-    /// The shortest flight time among the messages in flight that carry data.
-    pub flight: Option<Span>,
-    /// The shortest flight time among the routine messages in flight.
-    pub routine: Option<Span>,
 }
 
 /// The playback clock.
@@ -105,8 +118,6 @@ pub struct Player {
     at: f64,
     /// A single step is being animated.
     gliding: bool,
-    /// Wall milliseconds since the last notable event.
-    quiet: f64,
     /// The measurement of the actual speed, at the constant pace.
     measure: Measure,
 }
@@ -129,7 +140,6 @@ impl Default for Player {
             reduces_motion: false,
             at: 0.0,
             gliding: false,
-            quiet: 0.0,
             measure: Measure::default(),
         }
     }
@@ -175,11 +185,6 @@ impl Player {
         if matches!(self.pace, Pace::Constant(_)) { self.measure.reached } else { None }
     }
 
-    /// Resets the speed-up because something notable happened.
-    pub(crate) const fn notice(&mut self) {
-        self.quiet = 0.0;
-    }
-
     /// Starts a single step. Returns false if one is already in progress, which the caller should then finish
     /// immediately.
     pub(crate) fn glide(&mut self) -> bool {
@@ -199,11 +204,9 @@ impl Player {
         let needed = if needed.is_finite() { needed } else { 0.0 };
         if needed > wall {
             self.at += rate * wall;
-            self.quiet += wall;
             return None;
         }
         self.at = self.at.max(next);
-        self.quiet += needed;
         self.gliding = false;
         Some(wall - needed)
     }
@@ -211,37 +214,15 @@ impl Player {
     /// Virtual microseconds per wall millisecond.
     fn rate(&self, ahead: &Outlook) -> f64 {
         let gap = ahead.next.map_or(0.0, |next| next.since(ahead.now).0 as f64).max(1.0);
-        if self.gliding {
-            return gap / STEP_MS;
-        }
-        match self.pace {
-            Pace::Constant(factor) => 1000.0 * factor,
-            Pace::Beats(factor) | Pace::Adaptive(factor) => natural(ahead, gap) * factor * self.hurry(),
-        }
+        if self.gliding { gap / STEP_MS } else { 1000.0 * self.pace.factor() }
     }
-
-    fn hurry(&self) -> f64 {
-        ((self.quiet - SPEEDUP_DELAY_MS).max(0.0) / SPEEDUP_DOUBLING_MS).exp2().min(MAX_SPEEDUP)
-    }
-}
-
-/// The adaptive rate at speed 1.
-fn natural(ahead: &Outlook, gap: f64) -> f64 {
-    let idle = gap / (GAP_PER_DOUBLING * (1.0 + gap / 1000.0).log2()).max(1.0);
-    let air = |span: Option<Span>, wall: f64| span.map(|span| (span.0 as f64).max(1.0) / wall);
-    air(ahead.flight, FLIGHT).or_else(|| air(ahead.routine, ROUTINE_FLIGHT)).unwrap_or(idle)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const HOP: Outlook = Outlook {
-        now: Time(5_000_000),
-        next: Some(Time(5_001_000)),
-        flight: Some(Span::millis(1)),
-        routine: None,
-    };
+    const HOP: Outlook = Outlook { now: Time(5_000_000), next: Some(Time(5_001_000)) };
 
     fn playing(pace: Pace) -> Player {
         let mut player = Player { pace, ..Player::default() };
@@ -261,14 +242,6 @@ mod tests {
     }
 
     #[test]
-    fn a_message_takes_600_ms_regardless_of_network_latency() {
-        assert!((wall_until_due(&mut playing(Pace::Adaptive(1.0)), &HOP) - 600.0).abs() < 1.0);
-        let far = Outlook { next: Some(Time(5_090_000)), flight: Some(Span::millis(90)), ..HOP };
-        assert!((wall_until_due(&mut playing(Pace::Adaptive(1.0)), &far) - 600.0).abs() < 1.0);
-        assert!((wall_until_due(&mut playing(Pace::Adaptive(2.0)), &HOP) - 300.0).abs() < 1.0);
-    }
-
-    #[test]
     fn a_slow_machine_reports_its_actual_speed() {
         let mut player = playing(Pace::Constant(10.0));
         let mut second = |factor: u64| {
@@ -281,25 +254,6 @@ mod tests {
         assert_eq!(second(10), None);
         assert_eq!(second(3).map(f64::round), Some(3.0));
         assert_eq!(second(10), None);
-    }
-
-    #[test]
-    fn an_idle_gap_takes_logarithmic_time() {
-        let gap = |millis: u64| {
-            let ahead = Outlook { next: Some(HOP.now + Span::millis(millis)), flight: None, ..HOP };
-            wall_until_due(&mut playing(Pace::Adaptive(1.0)), &ahead)
-        };
-        assert!((gap(1) - 90.0).abs() < 1.0);
-        assert!((800.0..820.0).contains(&gap(500)), "{}", gap(500));
-        assert!((1100.0..1250.0).contains(&gap(9000)), "{}", gap(9000));
-    }
-
-    #[test]
-    fn routine_traffic_plays_faster_and_never_slows_other_messages() {
-        let routine = Outlook { flight: None, routine: Some(Span::millis(1)), ..HOP };
-        assert!((wall_until_due(&mut playing(Pace::Adaptive(1.0)), &routine) - 180.0).abs() < 1.0);
-        let both = Outlook { routine: Some(Span::millis(1)), ..HOP };
-        assert!((wall_until_due(&mut playing(Pace::Adaptive(1.0)), &both) - 600.0).abs() < 1.0);
     }
 
     #[test]
@@ -334,22 +288,10 @@ mod tests {
     }
 
     #[test]
-    fn a_long_quiet_period_speeds_up_until_a_notable_event() {
-        let mut player = playing(Pace::Adaptive(1.0));
-        let slow = Outlook { next: Some(Time(3_600_000_000)), flight: Some(Span::secs(3)), ..HOP };
-        let calm = player.rate(&slow);
-        (0..300).for_each(|_| {
-            player.advance(100.0, &slow);
-        });
-        assert!((player.rate(&slow) / calm - MAX_SPEEDUP).abs() < 0.01);
-        player.notice();
-        assert!((player.rate(&slow) - calm).abs() < 0.01);
-    }
-
-    #[test]
     fn faster_and_slower_stay_within_the_offered_factors() {
-        assert_eq!(Pace::Adaptive(1.0).shifted(true), Pace::Adaptive(2.0));
-        assert_eq!(Pace::Adaptive(0.25).shifted(false), Pace::Adaptive(0.25));
-        assert_eq!(Pace::Constant(100.0).shifted(true), Pace::Constant(100.0));
+        assert_eq!(Pace::Continuous(1.0).shifted(true, false), Pace::Continuous(2.0));
+        assert_eq!(Pace::Beats(0.25).shifted(false, false), Pace::Beats(0.25));
+        assert_eq!(Pace::Constant(100.0).shifted(true, false), Pace::Constant(100.0));
+        assert_eq!(Pace::Constant(1.0).shifted(false, true), Pace::Constant(0.1));
     }
 }

@@ -173,6 +173,8 @@ pub struct WindowPoint {
 pub enum Ask {
     /// Set or clear the selection.
     Select(Option<Selection>),
+    /// The pointer has moved onto a message, or away from it.
+    Point(bool),
     /// This target was clicked at this position.
     Click(Selection, WindowPoint),
     /// Open this target's context menu.

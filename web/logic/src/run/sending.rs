@@ -6,6 +6,9 @@ use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, PartitionView, ProducerView};
 use kraftscope_core::world::action::Action;
 
+/// The interval of a new sandbox and of *Keep sending*. Each write is over before the next begins.
+pub const STEADY_INTERVAL: Span = Span::secs(2);
+
 /// Whether an action passes records to a producer.
 pub const fn is_send(action: Action) -> bool {
     matches!(

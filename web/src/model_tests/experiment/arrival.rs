@@ -4,7 +4,7 @@ use super::copies::{linked, picture, press_key, reloaded, rest};
 use super::survival::{crashed, quiet_sandbox};
 use super::*;
 use crate::model::WhyMsg;
-use crate::model::navigation::sandbox_genesis;
+use crate::model::navigation::idle_genesis;
 use kraftscope_core::world::genesis::Genesis;
 
 fn new_run(mode: Mode) -> Model {
@@ -212,7 +212,7 @@ fn the_result_of_a_large_cluster_is_found_over_several_frames() {
 
 #[test]
 fn a_site_that_takes_the_leader_and_the_clients_with_it_stops_everything() {
-    let mut genesis = Genesis { brokers: 4, ..sandbox_genesis() };
+    let mut genesis = Genesis { brokers: 4, ..idle_genesis() };
     genesis.topics[0].replicas = 4;
     let servers = (1..=4).map(NodeId::broker).chain((1..=3).map(NodeId::controller));
     for node in servers.chain([NodeId::producer(1), NodeId::consumer(1)]) {

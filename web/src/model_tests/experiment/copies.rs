@@ -75,8 +75,7 @@ fn compare(model: &Model, steps: &[String]) -> bool {
 fn walk(seed: u64) -> usize {
     let mut rng = Rng::new(seed);
     let mode = Mode::ALL[seed as usize % Mode::ALL.len()];
-    let mut model =
-        if rng.below(3) == 0 { sandbox() } else { Model::for_newcomer(Lang::English, Theme::Auto) };
+    let mut model = if rng.below(3) == 0 { sandbox() } else { Model::idle() };
     let scene = pick(&mut rng, &SCENES);
     model.send(RunMsg::Mode(mode));
     model.send(RunMsg::StartOver);

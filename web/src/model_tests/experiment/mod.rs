@@ -299,7 +299,7 @@ fn a_lessons_task_stops_only_while_it_needs_another_action() {
 
 #[test]
 fn a_result_that_is_held_back_is_preceded_by_what_is_happening() {
-    let mut model = Model::for_newcomer(Lang::English, Theme::Auto);
+    let mut model = Model::idle();
     let seen = watch(&mut model, 20);
     let commit = seen.iter().position(|caption| caption.contains("is committed")).expect("a commit");
     assert_eq!(seen[commit - 1].trim(), "Fetch request is on its way from broker 3 to broker 1…");

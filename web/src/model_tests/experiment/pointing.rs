@@ -11,7 +11,7 @@ const MAX_PRESSES: usize = 20;
 
 /// A new sandbox that has played its first write.
 fn quiet_sandbox() -> Model {
-    let mut model = Model::for_newcomer(Lang::English, Theme::Auto);
+    let mut model = Model::idle();
     step_to(&mut model, Kind::Idle);
     model
 }
@@ -110,7 +110,7 @@ fn the_retry_after_a_lost_acknowledgement_and_the_wait_after_a_slow_link_are_sho
 
 #[test]
 fn a_new_sandbox_plays_one_write_that_is_not_an_action_of_the_user() {
-    let mut model = Model::for_newcomer(Lang::English, Theme::Auto);
+    let mut model = Model::idle();
     let seen = watch(&mut model, 60).join("\n");
     assert!(seen.contains("at offset 0") && seen.ends_with("or break something."), "{seen}");
     assert!(model.session.holds("acked = 1") && !has_actions(&model.text()) && !model.session.undo());

@@ -11,7 +11,7 @@ use kraftscope_core::world::action::Action;
 use kraftscope_core::world::genesis::Genesis;
 
 pub(super) fn quiet_sandbox(mode: Mode) -> Model {
-    let mut model = Model::for_newcomer(Lang::English, Theme::Auto);
+    let mut model = Model::idle();
     model.send(RunMsg::Mode(mode));
     model.send(ActMsg::Line("run 15s".into()));
     model

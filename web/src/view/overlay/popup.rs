@@ -21,7 +21,7 @@ use crate::run::session::Session;
 use crate::screens::{AppMsg, Screens, backup};
 use crate::view::props::Dispatcher;
 use crate::view::screens::whiteboard;
-use crate::view::transport::{paces, steps};
+use crate::view::transport::{paces, speeds, steps};
 use crate::widgets::{self, parent, tagged, text};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
@@ -226,7 +226,10 @@ impl List<'_> {
     fn speed(&mut self, model: &Model) -> &'static str {
         let lang = self.lang;
         let session = &model.session;
-        self.field("transport.pace", paces(lang, model.player.pace, session.follows(), self.send));
+        if !session.follows() {
+            self.field("transport.pace", paces(lang, model.player.pace, self.send));
+        }
+        self.field("transport.speed", speeds(lang, model.player.pace, session.follows(), self.send));
         // In a sequence, a step is a row.
         if !model.shows_sequence() {
             self.field("transport.step", steps(lang, model.step, self.send));

@@ -83,7 +83,13 @@ pub(crate) fn Scene(props: &SceneProps) -> Html {
     let explainer = || {
         let projector = Rc::clone(&projector);
         let tip = tip.setter();
+        let on = props.on.clone();
         move |event: &Event, pointer: Option<WindowPoint>, is_wanted: bool| {
+            let mouse = if is_wanted { pointer } else { None };
+            let caught = projector.try_borrow_mut().ok().and_then(|mut it| it.catch(event, mouse));
+            if let Some(is_on_message) = caught {
+                on.emit(Ask::Point(is_on_message));
+            }
             // Removing the focused button during a frame reports the change of focus at once.
             let found = if is_wanted {
                 projector.try_borrow().ok().and_then(|it| it.tip(event, pointer))

@@ -81,7 +81,7 @@ impl Sequence {
         self.page.model = match start {
             Start::FirstScreen => Model::welcoming(Lang::English, Theme::Auto),
             _ if is_steady => Model::steady(),
-            _ => Model::for_newcomer(Lang::English, Theme::Auto),
+            _ => Model::idle(),
         };
         let lessons = Vec::from_iter(lesson::titles(Lang::English).map(|(name, _)| name).take(12));
         match start {
@@ -160,7 +160,7 @@ impl Sequence {
                     TimeMsg::ToggleStops,
                     TimeMsg::SetStep(StepSize::Action),
                     TimeMsg::SetStep(StepSize::Beat),
-                    TimeMsg::SetPace(Pace::Adaptive(4.0)),
+                    TimeMsg::SetPace(Pace::Continuous(4.0)),
                     TimeMsg::SetPace(Pace::Beats(2.0)),
                 ];
                 self.pick(&settings).map(Msg::from)

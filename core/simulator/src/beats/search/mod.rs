@@ -495,7 +495,7 @@ impl Search {
 }
 
 /// The view that a search needs. Segments matter only for the retention timer of a subject that shows them.
-fn outline(sim: &Sim, subject: Subject) -> ClusterView {
+pub(super) fn outline(sim: &Sim, subject: Subject) -> ClusterView {
     sim.view_in(if matches!(subject, Subject::Cluster | Subject::Metadata) {
         Detail::Offsets
     } else {

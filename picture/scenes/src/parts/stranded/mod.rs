@@ -16,7 +16,7 @@ use crate::state::partitions::record_value;
 use crate::text::bold_width_of;
 use crate::wire::{self, Payload, copied_record, flights, verdict};
 use kraftscope_core::beats::Subject;
-use kraftscope_core::id::{NodeId, NodeKind, Offset};
+use kraftscope_core::id::{NodeId, NodeKind, Offset, PacketId};
 use kraftscope_core::sort::Order;
 use kraftscope_core::view::{CellView, ClusterView, FlightView};
 use kraftscope_words::Sign;
@@ -81,6 +81,12 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script,
     if hides_followers && is_footer_free && !canvas.stage.hidden.contains(&Sign::Brokers) {
         strip::draw(canvas, unrouted);
     }
+}
+
+/// Removes a message that is drawn in motion instead.
+pub(crate) fn remove(canvas: &mut Canvas<'_>, id: PacketId) {
+    let keys = [format!("wire {id}"), format!("message {id} wire trail")];
+    canvas.picture.items.retain(|item| !keys.contains(&item.key));
 }
 
 /// The dotted arrow on which messages rest.

@@ -7,24 +7,22 @@ use crate::motion::lapse::{self, Stream};
 use crate::parts;
 use crate::parts::canvas::Canvas;
 use crate::parts::handles::Handles;
-use crate::parts::slots::Slot;
 use crate::parts::stranded::{self, flight_route};
 use crate::parts::token::ICON;
 use crate::parts::tracks::{Route, SIGN};
 use crate::picture::layout::stroke;
 use crate::picture::place::Place;
-use crate::picture::{Hit, Item, Layer, Paint, Shape, icons, idle_key};
+use crate::picture::{Hit, Layer, Paint, Shape, icons};
 use crate::script::{Callout, Track, Trip};
 use kraftscope_core::beats::{Beat, Cargo, Pulse};
 use kraftscope_core::id::NodeKind;
 use kraftscope_core::time::Time;
-use kraftscope_core::view::{ClusterView, FlightView};
+use kraftscope_core::view::{ClusterView, FlightView, PartitionView};
 use kraftscope_words::caption::distinct;
 use std::collections::BTreeMap;
 
-/// The most messages in flight that are drawn, and the most that are labelled while the run is paused.
+/// The most messages in flight that are drawn.
 const MAX_FLIGHTS: usize = 48;
-const MAX_FLIGHT_LABELS: usize = 4;
 /// The part of its route that a message covers if it will not arrive.
 const LOST_REACH: f64 = 0.4;
 /// The opacity of a routine message in flight.
@@ -54,23 +52,41 @@ fn lane_route(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
     }
 }
 
-/// The heartbeats in the gutters of Raft groups. A pulse does not say which group it belongs to, but every group that
-/// its sender leads has the same ones.
-fn raft_streams(canvas: &Canvas<'_>, view: &ClusterView, beat: &Beat) -> Vec<Stream> {
+/// The partitions whose logs are drawn.
+fn open_rows<'v>(canvas: &Canvas<'_>, view: &'v ClusterView) -> Vec<&'v PartitionView> {
     let open = distinct(canvas.cells.iter().map(|cell| cell.replica.partition));
+    view.partitions.iter().filter(|row| open.contains(&row.partition)).collect()
+}
+
+/// The route of a heartbeat in the gutter of a Raft group. A pulse does not say which group it belongs to, but every group
+/// that its sender leads has the same ones.
+fn raft_route(canvas: &Canvas<'_>, row: &PartitionView, pulse: &Pulse) -> Option<Route> {
+    if pulse.cargo != Cargo::Heartbeat || Some(pulse.from) != row.leader {
+        return None;
+    }
+    let from = Place::replica(row.partition, pulse.from);
+    canvas.route(Trip { from, to: Place::replica(row.partition, pulse.to), track: Track::Request })
+}
+
+fn raft_streams(canvas: &Canvas<'_>, view: &ClusterView, beat: &Beat) -> Vec<Stream> {
     let mut streams = Vec::new();
-    for row in view.partitions.iter().filter(|row| open.contains(&row.partition)) {
-        let mut own = lapse::streams(beat, |pulse| {
-            if pulse.cargo != Cargo::Heartbeat || Some(pulse.from) != row.leader {
-                return None;
-            }
-            let from = Place::replica(row.partition, pulse.from);
-            canvas.route(Trip { from, to: Place::replica(row.partition, pulse.to), track: Track::Request })
-        });
+    for row in open_rows(canvas, view) {
+        let mut own = lapse::streams(beat, |pulse| raft_route(canvas, row, pulse));
         own.iter_mut().for_each(|stream| stream.id.row = Some(row.partition));
         streams.append(&mut own);
     }
     streams
+}
+
+/// All routes on which a routine message is drawn.
+pub(crate) fn routes(canvas: &Canvas<'_>, view: &ClusterView, pulse: &Pulse) -> Vec<Route> {
+    if pulse.is_raft_heartbeat() {
+        return open_rows(canvas, view)
+            .into_iter()
+            .filter_map(|row| raft_route(canvas, row, pulse))
+            .collect();
+    }
+    Vec::from_iter(lane_route(canvas, pulse))
 }
 
 /// Draws the routine messages of a beat in which only time passes.
@@ -169,17 +185,9 @@ pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
             Rect::around(at, SIGN, SIGN).grow(1.0),
             stranded::describe(canvas, flight),
         );
-        let is_first = callouts.iter().all(|callout| callout.subject.node() != sender.node());
-        if viewer.is_paused && viewer.details && is_notable(&flight) && is_first {
+        if viewer.is_paused && viewer.details && is_notable(&flight) {
             callouts.push(Callout::new(sender, stranded::flight_name(canvas, flight), tone).outlined());
         }
     }
-    // The name of a message does not take the place of a problem.
-    let is_problem = |item: &Item, place| {
-        item.key.starts_with(&idle_key(place)) && item.shapes.iter().any(|it| it.fill == Paint::Bad)
-    };
-    let is_free = |slot: &Slot| !canvas.picture.items.iter().any(|item| is_problem(item, slot.place));
-    callouts.retain(|callout| canvas.slot(callout.subject).is_some_and(is_free));
-    callouts.truncate(MAX_FLIGHT_LABELS);
-    lapse::show_labels(canvas, &callouts);
+    lapse::name_messages(canvas, callouts);
 }

@@ -3,7 +3,6 @@
 use super::{Attempt, LessonState, PartProgress};
 use crate::model::coursework::homework::Work;
 use crate::model::{Context, Model};
-use crate::run::player::Pace;
 use crate::run::session::Session;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, ReplicaRole};
@@ -70,9 +69,7 @@ impl LessonState {
             let progress = self.progress_mut();
             progress.reached = true;
             progress.solved = true;
-            let is_watched = cx.playback.is_playing()
-                && matches!(cx.player.pace, Pace::Beats(_))
-                && !cx.presentation.is_on;
+            let is_watched = cx.playback.is_playing() && cx.player.pace.has_beats() && !cx.presentation.is_on;
             if !is_watched {
                 stop_after_beat(cx);
             } else if cx.playback.end().is_none() {

@@ -9,7 +9,6 @@ use super::{LessonState, Sequel};
 use crate::i18n::caption::Caption;
 use crate::model::experiment;
 use crate::model::{Context, Model};
-use crate::run::player::Pace;
 use crate::run::reel::Timing;
 use kraftscope_core::beats::{Beat, Kind, Position};
 use kraftscope_messages::demonstration::Moment;
@@ -212,7 +211,7 @@ fn caption_for_timing(model: &mut Model, has_lead: bool) {
 
 /// Whether playback would exceed its limit after `more` milliseconds at normal speed. A speaker has no limit.
 fn is_overdue(cx: &Context, more: f64) -> bool {
-    let speed = if let Pace::Beats(speed) = cx.player.pace { speed } else { 1.0 };
+    let speed = cx.player.pace.beat_speed();
     let is_limited = cx.playback.is_playing() && !cx.presentation.is_on;
     is_limited && cx.reel.unattended + more / speed > MAX_UNATTENDED_MS - MARGIN_MS
 }

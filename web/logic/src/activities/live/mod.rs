@@ -236,8 +236,8 @@ fn control_cluster(cx: &mut Context, msg: &TimeMsg) -> bool {
         },
         TimeMsg::ForwardNotable => "step notable".into(),
         TimeMsg::SetPace(chosen) => pace(*chosen),
-        TimeMsg::Faster => pace(cx.player.pace.shifted(true)),
-        TimeMsg::Slower => pace(cx.player.pace.shifted(false)),
+        TimeMsg::Faster => pace(cx.player.pace.shifted(true, true)),
+        TimeMsg::Slower => pace(cx.player.pace.shifted(false, true)),
         TimeMsg::Until(condition) => {
             let known = conditions::of(cx.session.genesis().mode);
             let known = known.into_iter().find(|(name, _)| name == condition);

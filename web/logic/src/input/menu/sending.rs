@@ -3,7 +3,7 @@
 use super::{Item, clients, item, page, task};
 use crate::model::{Model, Overlay, PageMsg};
 use crate::run::select::Selection;
-use crate::run::sending::record;
+use crate::run::sending::{STEADY_INTERVAL, record};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, Text};
 use kraftscope_core::node::Command;
@@ -16,8 +16,6 @@ const KEYS: [&str; 3] = ["bob", "cy", "eve"];
 const SEVERAL_RECORDS: u32 = 3;
 /// The most other topics that get an item. Any topic has the whole menu in its close-up.
 const MAX_OTHER_TOPICS: usize = 6;
-/// The interval of *Keep sending*. Each write is over before the next begins.
-const STEADY_INTERVAL: Span = Span::secs(2);
 
 /// The items for the scene's first topic, and one for each other topic. A lesson has its own menus, and a
 /// transaction needs more than a send.

@@ -14,7 +14,6 @@ use crate::i18n::caption::{Caption, Phrase};
 use crate::i18n::{actions, overrides};
 use crate::model::experiment;
 use crate::run::playback::Report;
-use crate::run::player::Pace;
 use crate::run::reel::{self, Next, Reel};
 use crate::run::select::Selection;
 use kraftscope_core::beats::{Beat, Fact, Kind, Position, Stretch, Subject};
@@ -98,7 +97,7 @@ impl Model {
         if self.reel.is_moving() || self.reel.unattended > 0.0 {
             self.reel.unattended += Reel::scaled(wall, 1.0);
         }
-        let wall = Reel::scaled(wall, if let Pace::Beats(speed) = self.player.pace { speed } else { 1.0 });
+        let wall = Reel::scaled(wall, self.player.pace.beat_speed());
         let was_playing = self.playback.is_playing();
         let part_of_beat = |reel: &Reel| {
             reel.shot()
@@ -408,15 +407,9 @@ impl Context {
         Position { event, time: self.session.history().time_of(event).unwrap_or_default() }
     }
 
-    /// Whether both playback and a step advance by beats.
+    /// Whether a step advances by beats, and playback leaves time for them.
     pub(super) fn moves_by_beats(&self) -> bool {
-        self.step == StepSize::Beat && matches!(self.player.pace, Pace::Beats(_))
-    }
-
-    /// Whether the beat player, rather than the clock, is driving the run.
-    pub fn plays_beats(&self) -> bool {
-        let by_choice = matches!(self.player.pace, Pace::Beats(_)) && self.player.loop_range.is_none();
-        self.playback.is_stepping() || (self.playback.is_playing() && by_choice)
+        self.step == StepSize::Beat && self.player.pace.has_beats()
     }
 }
 

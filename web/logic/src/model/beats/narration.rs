@@ -46,7 +46,8 @@ impl Model {
             let shot = self.reel.shot()?;
             self.pending_caption(shot).or_else(|| self.routine_caption(&shot.beat))
         };
-        experiment::prompt_caption(self).or_else(stand_in).or_else(|| self.caption())
+        let running = || Some(self.ticket()?.caption);
+        experiment::prompt_caption(self).or_else(running).or_else(stand_in).or_else(|| self.caption())
     }
 
     /// Whether the caption will change once the moving picture has reached its result.
@@ -129,7 +130,7 @@ impl Model {
     }
 
     /// Whether the scene of a sandbox has a producer with nothing to do.
-    fn waits_for_record(&self) -> bool {
+    pub(in crate::model) fn waits_for_record(&self) -> bool {
         let view = self.session.view();
         let is_idle = sending::producer(&view).is_some_and(|it| it.queued == 0 && it.in_flight.is_empty());
         let has_clients = !matches!(self.subject(), Subject::Quorum | Subject::Voters(_) | Subject::Metadata);

@@ -33,17 +33,16 @@ pub(super) use follow_up::{
 pub(super) use forecast::time_to_goal;
 pub use forecast::{advances_by_waiting, goal_event};
 pub use prompt::{Prompt, PromptButton, is_between_beats, prompt, prompt_buttons, prompt_caption};
-pub(super) use prompt::{records_at_stake, report};
+pub(super) use prompt::{records_at_stake, report, report_at_cursor, result_caption};
 pub(super) use results::{
     awaits_result, continue_search, folds_workload, is_recovering, is_searching, last_result, latest_rest,
-    look_ahead, unsettled,
+    look_ahead, next_result, unsettled,
 };
 pub use saved::SavedExperiment;
 
 use super::stage::Stage;
 use super::{Model, Overlay, Popup};
 use crate::run::playback::Report;
-use crate::run::player::Pace;
 use crate::run::reel::{Next, Timing};
 use aftermath::Aftermaths;
 use forecast::Forecast;
@@ -206,7 +205,7 @@ pub(super) fn on_report(model: &mut Model, report: Report) {
 /// Whether playback or a step would stop for a choice.
 pub(super) fn may_stop_for_choice(model: &Model) -> bool {
     let Stage { playback, player, .. } = &model.stage;
-    let plays_beats = playback.is_playing() && matches!(player.pace, Pace::Beats(_));
+    let plays_beats = playback.is_playing() && player.pace.has_beats() && !model.has_continuous_pace();
     // The timers of an election are its story, so stepping through one takes no extra press.
     let is_election = matches!(model.subject(), Subject::Quorum | Subject::Voters(_));
     let steps = playback.is_stepping()
@@ -222,11 +221,15 @@ pub fn stops_at_result(model: &Model) -> bool {
 
 /// Whether the next beat waits for an open menu, whose action is meant for the picture on the screen.
 pub(super) fn waits_for_menu(model: &Model) -> bool {
-    let has_menu = match model.overlay {
+    has_menu(model) && model.player.has_stops && !model.playback.is_stepping() && scope(model).is_some()
+}
+
+/// Whether a menu of actions is open.
+pub(super) fn has_menu(model: &Model) -> bool {
+    match model.overlay {
         Some(Overlay::Popup(popup, _)) => !matches!(popup, Popup::Speed | Popup::Lang | Popup::More),
         ref other => matches!(other, Some(Overlay::Menu(..))),
-    };
-    has_menu && model.player.has_stops && !model.playback.is_stepping() && scope(model).is_some()
+    }
 }
 
 /// Tells the user that a task has paused because it needs another action.

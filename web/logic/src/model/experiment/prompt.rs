@@ -150,7 +150,7 @@ pub(in crate::model) fn records_at_stake(model: &Model) -> Option<String> {
     }))
 }
 
-fn result_caption(model: &Model, report: &Report) -> Caption {
+pub(in crate::model) fn result_caption(model: &Model, report: &Report) -> Caption {
     let gap = if model.lang == Lang::Chinese { "" } else { " " };
     let mut caption = plain(report.verdict.clone(), report.reason.clone());
     let key = if is_goal_open(model) { "prompt.missed" } else { "prompt.result" };
@@ -160,7 +160,12 @@ fn result_caption(model: &Model, report: &Report) -> Caption {
 
 /// The result on the screen.
 pub(in crate::model) fn report(model: &Model) -> Option<Rc<Report>> {
-    let Prompt::Result(start) = prompt(model)? else { return None };
+    matches!(prompt(model)?, Prompt::Result(_)).then(|| report_at_cursor(model))?
+}
+
+/// The result whose event the cursor is at.
+pub(in crate::model) fn report_at_cursor(model: &Model) -> Option<Rc<Report>> {
+    let start = results::start(model)?;
     let known = &mut results::aftermath(model)?.report;
     known.take_if(|(lang, subject, _)| (*lang, *subject) != (model.lang, model.subject()));
     let (.., report) =

@@ -54,6 +54,18 @@ pub(super) fn rests_until(model: &Model, until: Position) -> Vec<Rest> {
     moves.reported_rests(index, until)
 }
 
+/// The result after the cursor, if it comes by this time.
+pub(in crate::model) fn next_result(model: &Model, time: Time) -> Option<Position> {
+    let (moves, index) = Moves::at_cursor(model)?;
+    moves.start(index)?;
+    let until = moves.all.get(index + 1).map_or(FAR_FUTURE, |next| next.before);
+    let is_far_enough = |it: &Aftermath| it.progress().is_some_and(|at| at.time > time);
+    moves.examine(index, until, &is_far_enough, &mut || true);
+    let rest = *moves.aftermath(index)?.rests().last()?;
+    (rest.offline.is_none() && rest.at.event > model.session.event() && rest.at.time <= time)
+        .then_some(rest.at)
+}
+
 /// The rest at the cursor.
 pub(super) fn rest_at_cursor(model: &Model) -> Option<Rest> {
     rests_until(model, model.position()).pop().filter(|rest| rest.at.event == model.session.event())

@@ -220,6 +220,13 @@ impl Context {
     }
 }
 
+impl SavedPage {
+    /// Whether it has the user's pace. A page from before that was stored has not.
+    pub const fn has_controls(&self) -> bool {
+        self.controls.is_some()
+    }
+}
+
 impl Presentation {
     fn save(&self) -> SavedPresentation {
         let Presentation { is_on, lecture, shows_text, plan, ended_at } = self;

@@ -169,9 +169,13 @@ impl Model {
             lesson_question: _,
             // These are caches, or steps on the way to the stage above.
             discovery: _,
+            news_at_rest: _,
             conversion: _,
             lacks_run: _,
             wanted_explanation: _,
+            // These last only while the clock runs.
+            flow: _,
+            is_pointing_at_message: _,
         } = &self.stage;
         if let Some(restoring) = restoring {
             return (**restoring).clone();

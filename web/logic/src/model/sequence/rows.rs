@@ -1,7 +1,6 @@
 //! Stepping and playing by rows. Where the rows end, the controls have the meaning that the activity gives them.
 
 use crate::model::{Context, Model, Notice, TimeMsg};
-use crate::run::player::Pace;
 use crate::run::reel::Reel;
 use kraftscope_core::history::NoteLog;
 use kraftscope_core::id::StepId;
@@ -172,9 +171,7 @@ impl Model {
 
 impl Context {
     fn has_row_pace(&self) -> bool {
-        matches!(self.player.pace, Pace::Beats(_))
-            && self.player.loop_range.is_none()
-            && !self.session.is_fed()
+        self.player.pace.has_beats() && self.player.loop_range.is_none() && !self.session.is_fed()
     }
 
     /// Makes the Why card explain this note, for as long as the cursor stays here.

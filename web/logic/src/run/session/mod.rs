@@ -227,18 +227,9 @@ impl Session {
         if self.feed.is_some() && self.event() >= self.end() { None } else { self.history.next_due() }
     }
 
-    /// The upcoming events, for the clock. Messages in flight are included only with `air`. They come from the last
-    /// view, which is accurate enough within one frame.
-    pub(crate) fn outlook(&self, air: bool) -> Outlook {
-        let mut outlook = Outlook { now: self.now(), next: self.next_due(), flight: None, routine: None };
-        if air {
-            for flight in self.view.borrow().flights.iter().filter(|flight| !flight.blocked) {
-                let span = flight.deliver_at.since(flight.sent_at);
-                let shortest = if flight.routine { &mut outlook.routine } else { &mut outlook.flight };
-                *shortest = Some(shortest.map_or(span, |known| known.min(span)));
-            }
-        }
-        outlook
+    /// The upcoming events, for the clock.
+    pub(crate) fn outlook(&self) -> Outlook {
+        Outlook { now: self.now(), next: self.next_due() }
     }
 
     /// Steps forward one event without updating the view. Call [`Session::arrive`] afterwards.

@@ -38,16 +38,6 @@ impl Session {
         let best = notes().map(weight).max()?;
         notes().find(|note| weight(note) == best).map(|note| (event, node, *note))
     }
-
-    /// Whether the event changed a leader, an ISR or the set of faults.
-    pub(crate) fn is_news(&self) -> bool {
-        self.history.notes_of(self.event()).any(|note| {
-            explain::is_notable(note)
-                && explain::lane(note).is_some_and(|lane| {
-                    matches!(lane, NoteLane::Elections | NoteLane::Isr | NoteLane::Faults)
-                })
-        })
-    }
 }
 
 fn is_in_scene(note: &Note, scene: Subject) -> bool {

@@ -19,9 +19,19 @@ pub(super) struct Told {
 }
 
 impl Session {
-    /// What a beat of this run has to tell. `None` for a live cluster or one with many partitions.
+    /// Whether its turning points are followed. They are not for a live cluster or one with many partitions.
+    pub fn has_story(&self) -> bool {
+        !self.is_fed() && self.view.borrow().partitions.len() <= MAX_PARTITIONS
+    }
+
+    /// What a beat of this run has to tell.
     pub fn passage(&self, beat: &Beat) -> Option<Rc<Passage>> {
-        if self.is_fed() || self.view.borrow().partitions.len() > MAX_PARTITIONS {
+        self.passage_between([beat.news_start(), beat.to])
+    }
+
+    /// What the run has to tell between two positions.
+    pub(crate) fn passage_between(&self, ends: [Position; 2]) -> Option<Rc<Passage>> {
+        if !self.has_story() {
             return None;
         }
         let told = &mut *self.told.borrow_mut();
@@ -33,7 +43,6 @@ impl Session {
             }
             told.past = self.past;
         }
-        let ends = [beat.news_start(), beat.to];
         if let Some((_, known)) = told.passages.iter().rfind(|(own, _)| *own == ends) {
             return Some(Rc::clone(known));
         }

@@ -4,6 +4,7 @@ use super::kinds::Kind;
 use crate::activities::compare;
 use crate::model::Model;
 use crate::model::coursework::{PROGRESS, name_of};
+use crate::model::navigation::{idle_genesis, sandbox_genesis};
 use crate::model::saved::{SavedFrame, SavedStage};
 use crate::model::shelf::Change;
 use crate::run::session::{Session, has_actions};
@@ -108,6 +109,6 @@ fn own_runs(model: &Model) -> Vec<String> {
 }
 
 fn is_default_run(text: &str) -> bool {
-    let defaults = [Genesis::default(), crate::model::navigation::sandbox_genesis()];
+    let defaults = [Genesis::default(), sandbox_genesis(), idle_genesis()];
     !has_actions(text) && Session::begin(text).is_ok_and(|(session, _)| defaults.contains(session.genesis()))
 }

@@ -1,8 +1,7 @@
 //! Shortcuts for the tests of this screen and of its view.
 
 use crate::activities::lesson::stops::{self, Stop};
-use crate::i18n::Lang;
-use crate::model::{Model, PageMsg, PresentMsg, Theme, TimeMsg};
+use crate::model::{Model, PageMsg, PresentMsg, TimeMsg};
 use crate::screens::AppMsg;
 use crate::screens::audience::AudienceMsg;
 use crate::screens::plan::PlanEditorMsg;
@@ -96,7 +95,7 @@ pub const SCENES: [&str; 4] = ["partition orders-0", "cluster", "quorum", "metad
 
 pub fn rehearse(is_steady: bool, scene: &str) -> TestPage {
     let mut page = TestPage::open("teach");
-    page.model = if is_steady { Model::steady() } else { Model::for_newcomer(Lang::English, Theme::Auto) };
+    page.model = if is_steady { Model::steady() } else { Model::idle() };
     page.go("plan=blank");
     page.send(PlanEditorMsg::Rehearse);
     page.send(PageMsg::Scene(scene.into()));

@@ -15,7 +15,7 @@ use crate::screens::AppMsg;
 use crate::screens::audience::AudienceMsg;
 use crate::view::activities::challenge::ChallengeView;
 use crate::view::activities::what_if::list_button;
-use crate::view::moment::{Narration, notice_bar, progress};
+use crate::view::moment::{Narration, earlier, notice_bar, progress};
 use crate::view::props::Dispatcher;
 use crate::widgets::icon::icon;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
@@ -130,7 +130,18 @@ pub(super) fn black(on: bool, send: &Dispatcher) -> Html {
 fn moment(narration: &Narration) -> Html {
     let class = classes!("strip-why", narration.stuck.is_some().then_some("is-stuck"));
     let reason = narration.stuck.as_ref().unwrap_or(&narration.why);
-    html! { <p class="strip-moment" data-testid="sentence">{ narration.caption.as_ref().map_or_else(|| html! { { &narration.sentence } }, crate::view::caption::sentence) }<span {class}>{ " " }{ reason }</span></p> }
+    let sentence = narration
+        .caption
+        .as_ref()
+        .map_or_else(|| html! { { &narration.sentence } }, crate::view::caption::sentence);
+    html! {
+        <>
+            { earlier(narration) }
+            <p class="strip-moment" data-testid="sentence" data-steady={narration.is_steady.then_some("")}>
+                { sentence }<span {class}>{ " " }{ reason }</span>
+            </p>
+        </>
+    }
 }
 
 /// The words of one stop.

@@ -22,7 +22,9 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_scenes::controls::Control;
 use kraftscope_scenes::description::Section;
-use kraftscope_scenes::{Animation, Hit, Landmarks, Marks, Picture, Snapshot, Stage, Viewer};
+use kraftscope_scenes::{
+    Animation, Easing, Hit, Landmarks, Marks, Picture, Snapshot, Stage, Transit, Viewer,
+};
 use prerendering::KeptLayout;
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
@@ -39,6 +41,7 @@ struct Inputs {
     now: Snapshot,
     time: Time,
     shot: Option<Shot>,
+    transits: Option<Rc<[Transit]>>,
     is_paused: bool,
 }
 
@@ -62,6 +65,7 @@ impl Inputs {
         Rc::ptr_eq(&self.now.view, &other.now.view)
             && (self.time, self.is_paused) == (other.time, other.is_paused)
             && shot(self) == shot(other)
+            && self.transits == other.transits
     }
 }
 
@@ -78,6 +82,10 @@ pub(super) struct Projector {
     landmarks: OnceCell<Landmarks>,
     animation: Option<(Rc<(Snapshot, Snapshot)>, Animation)>,
     backdrop: KeptBackdrop,
+    /// The changes that are in motion while the cluster runs continuously.
+    easing: Option<Easing>,
+    /// Whether the pointer holds a message.
+    has_caught: bool,
     /// The scene of `picture`.
     subject: Option<Subject>,
     /// The last picture of the previous scene, and when the zoom from it began.
@@ -100,17 +108,21 @@ impl Projector {
         // With reduced motion, timers move only from event to event while the run plays.
         let is_stepwise = tick.reduced_motion && tick.playing && shot.is_none();
         let time = if is_stepwise { tick.now.view.now } else { tick.time };
-        let inputs = Inputs { now: tick.now.clone(), time, shot, is_paused: !tick.playing };
+        let inputs = Inputs {
+            now: tick.now.clone(),
+            time,
+            shot,
+            transits: tick.transits.clone(),
+            is_paused: !tick.playing,
+        };
         // A frame that renews a layout does not simulate, so its inputs may be those of the last one.
         let is_renewing = tick.layout == Layout::Renewed && self.backdrop.is_kept();
         let is_shown = self
             .shown
             .as_ref()
             .is_some_and(|shown| shown.is(&inputs) || (tick.reduced_motion && shown.is_same_still(&inputs)));
-        if self.size.width <= 0.0
-            || self.size.height <= 0.0
-            || (is_shown && self.zoom.is_none() && !is_renewing)
-        {
+        let is_changing = self.zoom.is_some() || self.easing.is_some() || is_renewing;
+        if self.size.width <= 0.0 || self.size.height <= 0.0 || (is_shown && !is_changing) {
             return;
         }
         self.kept_layout.take_if(|kept| kept.viewport(props, self.size).is_none());
@@ -121,6 +133,7 @@ impl Projector {
             self.zoom = props.zoomed.then(|| (std::mem::take(&mut self.picture), tick.wall));
             self.screen.iter_mut().for_each(Screen::clear_targets);
             self.scrolled_for = None;
+            self.easing = None;
         }
         self.picture = self.compose(props, &stage, &inputs, tick);
         self.picture.scale *=
@@ -168,6 +181,14 @@ impl Projector {
         let reduced_motion = tick.reduced_motion;
         if inputs.shot.as_ref().is_none_or(|shot| shot.ends.is_some()) {
             self.backdrop.clear();
+        }
+        let easing = self.easing.take();
+        if let Some(transits) = &inputs.transits {
+            let exact = stage.running(&props.visible(&inputs.now), inputs.time, transits);
+            if inputs.is_paused {
+                return exact;
+            }
+            return self.easing.insert(easing.unwrap_or_default()).follow(exact, tick.wall);
         }
         let Some(Shot { beat, ends, origin, progress }) = &inputs.shot else {
             return stage.still(&props.visible(&inputs.now), inputs.time);

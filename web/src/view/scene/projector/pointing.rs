@@ -5,7 +5,7 @@ use crate::run::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::beats::Subject;
 use kraftscope_scenes::controls::Control;
 use kraftscope_scenes::geometry::Point;
-use kraftscope_scenes::{Query, Target};
+use kraftscope_scenes::{Hit, Query, Target};
 use yew::prelude::*;
 
 /// The greatest width of a tooltip, as in the style sheet.
@@ -62,6 +62,14 @@ impl Projector {
         };
         let (x, y) = screen.corner();
         Some((self.picture.hit(Point::new(at.x - x, at.y - y))?, at))
+    }
+
+    /// Whether the pointer has just moved onto a travelling message or away from it, and which of the two.
+    pub(crate) fn catch(&mut self, event: &Event, pointer: Option<WindowPoint>) -> Option<bool> {
+        let target = pointer.and_then(|at| self.aim(event, Some(at)));
+        let has_caught =
+            self.easing.is_some() && target.is_some_and(|(it, _)| matches!(it.hit, Hit::Flight(_)));
+        (std::mem::replace(&mut self.has_caught, has_caught) != has_caught).then_some(has_caught)
     }
 
     /// The tooltip of an event's target.

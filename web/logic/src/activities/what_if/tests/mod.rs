@@ -7,7 +7,7 @@ use crate::activities::lesson::stops::{self, Stop};
 use crate::activities::visit::Visit;
 use crate::i18n::outcome::RunReport;
 use crate::model::TimeMsg;
-use crate::model::testing::steady_genesis;
+use crate::model::navigation::sandbox_genesis;
 use crate::run::report::Form;
 use kraftscope_core::account::HarmKind;
 use kraftscope_core::beats::Kind;
@@ -453,7 +453,7 @@ fn a_projected_result_with_many_bars_leaves_out_the_isr() {
 /// The replicas in the picture beside the outcome of these choices in a new sandbox, and that outcome.
 fn sandbox_ending(choices: &[&str]) -> (Vec<ReplicaView>, String) {
     let mut model = Model::sample();
-    let cluster = print_genesis(&steady_genesis());
+    let cluster = print_genesis(&sandbox_genesis());
     model.send(RunMsg::Load(format!("{cluster}----\nuntil acked >= 12\n")));
     model.send(PresentMsg::Toggle);
     choices.iter().for_each(|choice| choose(&mut model, choice));

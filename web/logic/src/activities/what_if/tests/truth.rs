@@ -170,7 +170,7 @@ const fn answer(note: &Note) -> Option<bool> {
 
 /// A presented sandbox after those of these lines that apply.
 fn sandbox(mode: Mode, has_group: bool, script: &str) -> Model {
-    let mut genesis = steady_genesis().in_mode(mode);
+    let mut genesis = sandbox_genesis().in_mode(mode);
     genesis.consumers.truncate(usize::from(!has_group));
     let group = "consumer topics orders group billing\n".repeat(2 * usize::from(has_group));
     let text = format!("{}{group}----\nuntil acked >= 5\n", print_genesis(&genesis));

@@ -1,0 +1,152 @@
+//! Smooths a series of exact frames. Whatever jumps between two of them moves there as it would in a beat.
+//!
+//! Each item has its own change, because the changes of a running cluster overlap.
+
+use super::crowning::{self, Crowning};
+use super::transit::TRANSIT_KEY;
+use crate::geometry::Point;
+use crate::picture::blend::MOVE;
+use crate::picture::timing::{ease, within};
+use crate::picture::{Form, Item, Layer, Picture, Shape};
+use std::collections::BTreeMap;
+
+/// How long an item takes to change, to appear and to disappear, and how long a crown flies, in milliseconds.
+const CHANGE_MS: f64 = 480.0;
+const FADE_IN_MS: f64 = 240.0;
+const FADE_OUT_MS: f64 = 140.0;
+const CROWN_MS: f64 = 900.0;
+/// A shorter distance between two frames is ordinary motion.
+const MIN_JUMP: f64 = 3.0;
+
+/// What is known of the frames so far.
+#[derive(Debug, Default)]
+pub struct Easing {
+    /// The latest exact frame.
+    last: Option<Picture>,
+    /// The items that are changing, by their keys.
+    changes: BTreeMap<String, Change>,
+    /// The items that are gone, and the crowns that fly, each with the time when that began.
+    leaving: Vec<(Item, f64)>,
+    crownings: Vec<(Crowning, f64)>,
+}
+
+#[derive(Debug)]
+struct Change {
+    /// `None` for an item that appears.
+    from: Option<Item>,
+    began: f64,
+}
+
+impl Easing {
+    /// The picture to show for the next exact frame, at `wall` milliseconds on any clock.
+    pub fn follow(&mut self, exact: Picture, wall: f64) -> Picture {
+        self.changes.retain(|_, change| wall - change.began < CHANGE_MS);
+        self.leaving.retain(|(_, began)| wall - began < FADE_OUT_MS);
+        self.crownings.retain(|(_, began)| wall - began < CROWN_MS);
+        if let Some(last) = self.last.take().filter(|last| last.width == exact.width) {
+            self.find_changes(last, &exact, wall);
+        }
+        let mut picture = exact.clone();
+        self.last = Some(exact);
+        for item in &mut picture.items {
+            let Some(Change { from, began }) = self.changes.get(&item.key) else { continue };
+            match from {
+                Some(from) if from.shapes.len() == item.shapes.len() => {
+                    *item = from.towards(item, ease((wall - began) / CHANGE_MS), picture.width);
+                }
+                Some(_) => {}
+                // It waits until its predecessor has gone.
+                None => item.opacity *= within(wall - began, (FADE_OUT_MS, FADE_OUT_MS + FADE_IN_MS)),
+            }
+        }
+        let leaving = self.leaving.iter();
+        picture
+            .items
+            .extend(leaving.map(|(item, began)| item.clone().faded(1.0 - (wall - began) / FADE_OUT_MS)));
+        for (crowning, began) in &self.crownings {
+            crowning.apply(&mut picture, ((wall - began) / CROWN_MS).max(f64::EPSILON), false);
+        }
+        picture
+    }
+
+    fn find_changes(&mut self, last: Picture, next: &Picture, wall: f64) {
+        self.crownings.extend(crowning::find(&last, next, &[]).into_iter().map(|crowning| (crowning, wall)));
+        let mut is_kept = vec![false; last.items.len()];
+        // Both pictures list their items in nearly the same order.
+        let mut start = 0;
+        for item in &next.items {
+            let mut places = (start..last.items.len()).chain(0..start);
+            let place = places.find(|place| !is_kept[*place] && last.items[*place].key == item.key);
+            if let Some(place) = place {
+                is_kept[place] = true;
+                start = place + 1;
+            }
+            match place.map(|place| &last.items[place]) {
+                _ if item.key.starts_with(TRANSIT_KEY) => {}
+                Some(old) if has_jumped(old, item) => self.begin_change(old, wall),
+                Some(_) => {}
+                None => {
+                    self.leaving.retain(|(gone, _)| gone.key != item.key);
+                    self.changes.insert(item.key.clone(), Change { from: landed(&last, item), began: wall });
+                }
+            }
+        }
+        let gone = last.items.into_iter().zip(is_kept).filter(|(_, is_kept)| !is_kept);
+        for (item, _) in gone {
+            // An item that has had no time to appear would only flash.
+            if self.changes.remove(&item.key).is_none_or(|change| change.from.is_some()) {
+                self.leaving.push((item, wall));
+            }
+        }
+    }
+
+    /// Starts a change from where the item is shown.
+    fn begin_change(&mut self, old: &Item, wall: f64) {
+        let from = match self.changes.get(&old.key) {
+            Some(Change { from: Some(from), began }) if from.shapes.len() == old.shapes.len() => {
+                let moved = within(ease((wall - began) / CHANGE_MS), MOVE);
+                if moved == 0.0 {
+                    return;
+                }
+                let shapes = from.shapes.iter().zip(&old.shapes).map(|(from, to)| from.towards(to, moved));
+                Item { shapes: shapes.collect(), shift: from.shift.towards(old.shift, moved), ..old.clone() }
+            }
+            _ => old.clone(),
+        };
+        self.changes.insert(old.key.clone(), Change { from: Some(from), began: wall });
+    }
+}
+
+/// A new record at the place where its token was seen last. One that came without a token is there at once.
+fn landed(last: &Picture, item: &Item) -> Option<Item> {
+    let Some(&Shape { form: Form::Box(area, _), .. }) = item.shapes.first() else { return None };
+    if item.layer != Layer::Record {
+        return None;
+    }
+    let tokens = last.items.iter().filter(|it| it.key.starts_with(TRANSIT_KEY) && it.key.contains("parcel"));
+    let mut offsets = tokens.map(|token| token.shift.by(-area.middle().x, -area.middle().y));
+    let shift = offsets.find(|offset| offset.y.abs() < area.h / 2.0 && offset.x.abs() < 2.0 * area.w);
+    Some(Item { shift: shift.unwrap_or_default(), ..item.clone() })
+}
+
+fn has_jumped(old: &Item, new: &Item) -> bool {
+    let is_far = |one: Point, other: Point| (one.x - other.x).abs().max((one.y - other.y).abs()) > MIN_JUMP;
+    let has_changed = |(old, new): (&Shape, &Shape)| {
+        let has_moved = match (&old.form, &new.form) {
+            (Form::Box(a, _), Form::Box(b, _)) => {
+                [0.0, 1.0].iter().any(|&at| is_far(a.at(at, at), b.at(at, at)))
+            }
+            (Form::Curve(a), Form::Curve(b)) => is_far(a.at(0.0), b.at(0.0)) || is_far(a.end(), b.end()),
+            (Form::Arc(a, ..), Form::Arc(b, ..))
+            | (Form::Icon(_, a, ..), Form::Icon(_, b, ..))
+            | (Form::Text { at: a, .. }, Form::Text { at: b, .. }) => is_far(*a, *b),
+            _ => false,
+        };
+        has_moved
+            || (old.fill, old.stroke) != (new.fill, new.stroke)
+            || (old.opacity - new.opacity).abs() > 0.5
+    };
+    old != new
+        && old.shapes.len() == new.shapes.len()
+        && (is_far(old.shift, new.shift) || old.shapes.iter().zip(&new.shapes).any(has_changed))
+}

@@ -1,0 +1,58 @@
+//! The turning points that the caption tells while the clock runs. Each stays long enough to be read.
+
+use crate::i18n::Lang;
+use crate::run::report::Report;
+use kraftscope_core::account::Passage;
+use kraftscope_core::beats::Position;
+use kraftscope_core::time::Time;
+use kraftscope_core::world::action::Action;
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// How long a turning point stays, and how long a result stays, in milliseconds.
+const READING_MS: f64 = 4000.0;
+const RESULT_MS: f64 = 12_000.0;
+/// The caption has room for this many entries.
+const MAX_ENTRIES: usize = 3;
+
+/// Something to tell. It is worded when it is shown, because the language can change.
+#[derive(Clone, Debug)]
+pub(crate) enum Entry {
+    /// The actions at one instant.
+    Actions(Time, Vec<Action>),
+    /// The turning points of a passage.
+    Points(Passage),
+    /// The result at this position, in this language.
+    Result(Position, Lang, Rc<Report>),
+}
+
+/// The entries on the screen and those that wait for room, each with the milliseconds for which it has been shown.
+#[derive(Debug, Default)]
+pub(crate) struct Ticker(VecDeque<(Entry, f64)>);
+
+impl Ticker {
+    pub(crate) fn add(&mut self, entry: Entry) {
+        self.0.push_back((entry, 0.0));
+    }
+
+    /// Lets `wall` milliseconds pass. Returns whether an entry has gone. With `keeps_last`, the latest one stays.
+    pub(crate) fn advance(&mut self, wall: f64, keeps_last: bool) -> bool {
+        self.0.iter_mut().take(MAX_ENTRIES).for_each(|(_, age)| *age += wall);
+        let is_last = self.0.len() == 1;
+        let is_read = |(entry, age): &mut (Entry, f64)| match entry {
+            Entry::Result(..) if is_last => *age >= RESULT_MS,
+            _ => *age >= READING_MS && !(is_last && keeps_last),
+        };
+        self.0.pop_front_if(is_read).is_some()
+    }
+
+    /// Whether an entry waits for room, so that the run must not get ahead of its caption.
+    pub(crate) fn is_behind(&self) -> bool {
+        self.0.len() > MAX_ENTRIES
+    }
+
+    /// The entries on the screen, oldest first.
+    pub(crate) fn entries(&self) -> impl DoubleEndedIterator<Item = &Entry> {
+        self.0.iter().take(MAX_ENTRIES).map(|(entry, _)| entry)
+    }
+}
