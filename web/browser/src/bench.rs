@@ -25,6 +25,7 @@ const BUG_SEARCH_FRAMES: u32 = 600;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 enum Measurement {
     Scenes,
+    Lecture,
     Sequence,
     Labs,
     Why,
@@ -71,6 +72,7 @@ pub(crate) fn run(args: Args) -> Result<()> {
     let measure = match args.only {
         None => all,
         Some(Measurement::Scenes) => scenes,
+        Some(Measurement::Lecture) => crate::lecture::measure,
         Some(Measurement::Sequence) => sequence,
         Some(Measurement::Labs) => labs,
         Some(Measurement::Why) => why,
@@ -119,6 +121,11 @@ fn scenes(page: &mut Page) -> Result<Value> {
         ----\nuntil ready\nrun 20s\n";
     const LARGE: &str = "controllers 3\nbrokers 64\ntopic orders partitions 1000 replicas 3\n\
         producer topics orders interval 400ms keys 6\n----\nuntil ready\nrun 2s\n";
+    // Other builds may name the option differently, and have it as their default.
+    const BEAT_BY_BEAT: &str = "const pace = document.querySelector('[data-testid=pace]');
+        const option = pace.querySelector('[value=beats]');
+        if (option) option.selected = true;
+        pace.dispatchEvent(new Event('change', { bubbles: true }));";
     let old = format!("{RUN}run 30m\n");
     let zookeeper = LARGE.replace("controllers 3", "release 3.9\nmode zookeeper\nzookeepers 3");
     let mut report = serde_json::Map::new();
@@ -137,6 +144,9 @@ fn scenes(page: &mut Page) -> Result<Value> {
         (&zookeeper, "metadata", "'broker-1'"),
     ] {
         page.open("")?;
+        page.reveal("pace")?;
+        page.run(BEAT_BY_BEAT, &[])?;
+        page.close_menu()?;
         let begin = format!(
             "const k = kraftscope; k.load(arguments[0]); k.scene(arguments[1]); k.act('crash ' + {victim})"
         );

@@ -9,6 +9,7 @@ mod chrome;
 mod engine;
 mod firefox;
 mod host;
+mod lecture;
 mod link;
 mod loading;
 mod manual;

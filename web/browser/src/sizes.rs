@@ -8,10 +8,6 @@ use serde_json::json;
 /// Brokers and partitions.
 const SIZES: [(u32, u32); 3] = [(3, 10), (15, 200), (50, 1000)];
 
-const FASTEST: &str = "const pace = document.querySelector('[data-testid=pace]');
-    pace.value = [...pace.options].at(-1).value;
-    pace.dispatchEvent(new Event('change', { bubbles: true }));";
-
 /// Plays for the given number of seconds and measures the work per frame and the interval between frames.
 const PLAY: &str = "kraftscope.play();
     kraftscope.frames();
@@ -41,7 +37,9 @@ pub(crate) fn measure(page: &mut Page, seconds: u32) -> Result<()> {
             "brokers {brokers}\ntopic orders partitions {partitions} replicas 3\nproducer topics orders interval 100ms\n"
         );
         page.run("kraftscope.load(arguments[0])", &[json!(text)])?;
-        page.run(FASTEST, &[])?;
+        page.select("pace", "constant")?;
+page.select("speed", "100")?;
+page.close_menu()?;
         let mut frames = json!(null);
         for _ in 0..seconds.div_ceil(SLICE) {
             frames = page.run(PLAY, &[json!(SLICE.min(seconds))])?;

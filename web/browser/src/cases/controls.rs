@@ -35,7 +35,7 @@ const ASLEEP: &str = "return (async () => {
 
 fn sleeps(page: &mut Page) -> Result<()> {
     page.run("kraftscope.pause()", &[])?;
-    page.select("pace", "c 1")?;
+    page.select("pace", "constant")?;
     page.run(ASLEEP, &[])?;
     let first_frame = "return new Promise((done) => {
         const before = kraftscope.at().time;

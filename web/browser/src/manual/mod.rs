@@ -16,7 +16,7 @@ use xtask::shell;
 /// The folder of the list and the pictures, relative to the project root.
 const FOLDER: &str = "docs/pictures";
 /// The name of the README's animation.
-pub(crate) const ANIMATION: &str = "beats";
+pub(crate) const ANIMATION: &str = "running";
 /// The quality of a screenshot, out of 100.
 const QUALITY: u8 = 80;
 

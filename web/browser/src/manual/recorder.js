@@ -1,13 +1,12 @@
-// Records beats and their captions with the video export's camera. It follows webp.js; see mod.rs.
+// Records the running cluster and its caption with the video export's camera. It follows webp.js; see mod.rs.
 // The page plays on a fake clock, so the result does not depend on the speed of the machine.
 const CAMERA = { width: 960, height: 460, scale: 1, caption: 92 };
 const FRAME_MILLIS = 100;
-// The longest motion of a beat.
-const MOTION_MILLIS = 3000;
-// How long the last frame of a beat is shown.
-const HOLD_MILLIS = 1300;
+// How long a change of the scene moves, and how long a recording goes on after its text has appeared.
+const MOTION_MILLIS = 1000;
+const HOLD_MILLIS = 2500;
 const BYTES_PER_MILLI = 35;
-const MAX_BEATS = 16;
+const MAX_MILLIS = 40000;
 
 let now = performance.now();
 performance.now = () => now;
@@ -34,40 +33,23 @@ function isOverBudget() {
   return latest && latest.duration < Math.min(4 * FRAME_MILLIS, latest.data.length / BYTES_PER_MILLI);
 }
 
-async function recordBeat(camera) {
-  let recordedMarkup = '';
-  for (let passed = FRAME_MILLIS; passed < MOTION_MILLIS; passed += FRAME_MILLIS) {
-    await nextFrame();
-    const markup = document.querySelector('.stage').innerHTML;
-    if (isOverBudget()) {
-      animation.hold(FRAME_MILLIS);
-    } else if (markup !== recordedMarkup) {
-      recordedMarkup = markup;
-      await camera.shoot();
-      animation.add(camera.canvas, 4, FRAME_MILLIS);
-    }
-  }
+async function recordFrame(camera) {
+  await nextFrame();
+  if (isOverBudget()) return animation.hold(FRAME_MILLIS);
   await camera.shoot();
-  animation.add(camera.canvas, 1, FRAME_MILLIS);
-  animation.hold(HOLD_MILLIS);
+  animation.add(camera.canvas, 4, FRAME_MILLIS);
 }
 
 window.recorder = {
-  // Records the current beat and the following ones, up to the first whose caption contains the text.
+  // Plays until shortly after the page has shown the text.
   async recordTo(text) {
     const camera = await kraftscopeLater('camera.create', CAMERA);
-    const captions = [];
-    while (captions.length < MAX_BEATS) {
-      await recordBeat(camera);
-      const caption = kraftscope.at().beat?.text.replace(/\s/g, ' ') ?? '';
-      if (caption.includes(text)) {
-        animation.hold(HOLD_MILLIS);
-        return;
-      }
-      captions.push(caption);
-      controls.forward();
+    kraftscope.play();
+    for (let passed = 0; !controls.shows(text); passed += FRAME_MILLIS) {
+      if (passed > MAX_MILLIS) throw new Error('the text did not appear');
+      await recordFrame(camera);
     }
-    throw new Error(`none of these captions has the text: ${captions.join(' | ')}`);
+    for (let passed = 0; passed < HOLD_MILLIS; passed += FRAME_MILLIS) await recordFrame(camera);
   },
 
   async skipMotion() {
