@@ -45,5 +45,7 @@ fn play(page: &mut Page, run: &str) -> Result<Value> {
     page.reload()?;
     page.wait_long_until(&format!("kraftscope.at().event === {event}"))?;
     let reload = page.js("Math.round(performance.now())")?;
-    Ok(json!({ "healthy": healthy, "failover": failover, "events": event, "memory_bytes": memory, "reload_ms": reload }))
+    Ok(
+        json!({ "healthy": healthy, "failover": failover, "events": event, "memory_bytes": memory, "reload_ms": reload }),
+    )
 }

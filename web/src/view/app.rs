@@ -414,7 +414,6 @@ pub(crate) fn narration(model: &Model, stuck: Option<String>) -> Narration {
             earlier: ticket.earlier,
             is_steady: !ticket.is_news,
             prompt: has_button.then(|| vec![model.form_button()]),
-            stuck: if ticket.is_news { None } else { stuck },
             ..ticket.caption.into()
         };
     }

@@ -5,6 +5,7 @@
 use super::crowning::{self, Crowning};
 use super::transit::TRANSIT_KEY;
 use crate::geometry::Point;
+use crate::parts::countdown;
 use crate::picture::blend::MOVE;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Layer, Picture, Shape};
@@ -52,7 +53,11 @@ impl Easing {
             let Some(Change { from, began }) = self.changes.get(&item.key) else { continue };
             match from {
                 Some(from) if from.shapes.len() == item.shapes.len() => {
-                    *item = from.towards(item, ease((wall - began) / CHANGE_MS), picture.width);
+                    *item = with_words_of(from, item).towards(
+                        item,
+                        ease((wall - began) / CHANGE_MS),
+                        picture.width,
+                    );
                 }
                 Some(_) => {}
                 // It waits until its predecessor has gone.
@@ -83,6 +88,8 @@ impl Easing {
             }
             match place.map(|place| &last.items[place]) {
                 _ if item.key.starts_with(TRANSIT_KEY) => {}
+                // Its bar follows the clock, at any speed.
+                Some(_) if item.key.contains(countdown::KEY) => {}
                 Some(old) if has_jumped(old, item) => self.begin_change(old, wall),
                 Some(_) => {}
                 None => {
@@ -115,6 +122,15 @@ impl Easing {
         };
         self.changes.insert(old.key.clone(), Change { from: Some(from), began: wall });
     }
+}
+
+/// An item with the current words of its successor, so that no number is out of date while it moves.
+fn with_words_of(from: &Item, next: &Item) -> Item {
+    let shapes = from.shapes.iter().zip(&next.shapes).map(|(old, new)| match (&old.form, &new.form) {
+        (Form::Text { at, .. }, Form::Text { .. }) if old.fill == new.fill => new.clone().moved_to(*at),
+        _ => old.clone(),
+    });
+    Item { key: String::new(), shapes: shapes.collect(), ..*from }
 }
 
 /// A new record at the place where its token was seen last. One that came without a token is there at once.

@@ -10,6 +10,8 @@ use kraftscope_core::beats::{Countdown, Timeout};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_words::caption::rounded;
 
+/// The key of its item.
+pub(crate) const KEY: &str = "countdown";
 const MAX_WIDTH: f64 = 640.0;
 const BAR_HEIGHT: f64 = 9.0;
 const TITLE_STEP: f64 = 60.0;
@@ -154,7 +156,7 @@ fn on_wire(
     for (text, line) in lines.into_iter().flatten().zip(canvas.footer.rows(2, line_height(size), 0.0)) {
         shapes.push(Shape::text(line.middle(), text, size, Paint::Quiet).centred());
     }
-    canvas.add("countdown", Layer::Front, None, shapes);
+    canvas.add(KEY, Layer::Front, None, shapes);
     Rect { h: title.h + bar.h, ..title }
 }
 
@@ -181,7 +183,7 @@ fn in_footer(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Reading, no
     {
         shapes.push(Shape::text(parts.setting.at(0.0, 0.5), remark, size, Paint::Ink));
     }
-    canvas.add_to_footer("countdown", shapes);
+    canvas.add_to_footer(KEY, shapes);
     Rect::spanning(parts.title.at(0.0, 0.0), Point::new(limit.right(), canvas.footer.bottom()))
 }
 

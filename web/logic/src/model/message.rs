@@ -24,6 +24,8 @@ pub struct MessageCard {
     pub partition: Option<TopicPartition>,
     /// Whether a search for its request or response has found nothing.
     pub lacks_counterpart: bool,
+    /// Whether it was caught in a running cluster, which goes on after an action on it.
+    was_caught: bool,
     /// The version of the past and the cursor when it was opened.
     past: u64,
     cursor: StepId,
@@ -48,8 +50,10 @@ impl Model {
     /// The open message.
     pub fn message_card(&self) -> Option<&MessageCard> {
         let card = self.message.as_ref()?;
-        let is_still =
-            card.past == self.session.past() && card.cursor == self.session.event() && !self.plays_beats();
+        let is_still = card.past == self.session.past()
+            && card.cursor == self.session.event()
+            && !self.plays_beats()
+            && !self.flows();
         // A live cluster keeps running behind the card.
         (self.may_explain() && (is_still || self.session.follows())).then_some(card)
     }
@@ -59,13 +63,17 @@ impl Model {
         if !self.may_explain() || self.job.is_some() {
             return Vec::new();
         }
+        let was_caught = self.flows();
+        self.is_pointing_at_message = false;
         self.freeze();
         let Some((packet, partition)) = self.find_message(id) else {
             self.message = None;
             self.notify(Notice::good("touch.unsent", Vec::new()));
             return Vec::new();
         };
-        self.show_message(packet, partition)
+        let effects = self.show_message(packet, partition);
+        self.message.iter_mut().for_each(|card| card.was_caught = was_caught);
+        effects
     }
 
     fn find_message(&self, id: PacketId) -> Option<(Packet, Option<TopicPartition>)> {
@@ -121,7 +129,7 @@ impl Model {
             return;
         };
         let cursor = self.session.event();
-        self.message = None;
+        let was_caught = self.message.take().is_some_and(|card| card.was_caught);
         if event != cursor {
             self.session.seek(event);
             if self.permissions().limits.is_some_and(|(_, begins)| !begins.is_kept(self.session.history())) {
@@ -129,6 +137,9 @@ impl Model {
                 return self.notify(Notice::good("touch.too-early", Vec::new()));
             }
             self.follow();
+        }
+        if was_caught {
+            self.playback.play();
         }
         self.act(&[action]);
     }
@@ -153,6 +164,7 @@ impl Context {
             packet,
             partition: partition.or(self.subject().partition()),
             lacks_counterpart: false,
+            was_caught: false,
             past: self.session.past(),
             cursor: self.session.event(),
         });

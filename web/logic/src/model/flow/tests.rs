@@ -112,15 +112,16 @@ fn seeded(seed: u64) -> Model {
         Subject::Metadata,
         Subject::Log(ORDERS),
         Subject::Logs,
-        Subject::Group(Text::new("billing").expect("a name")),
+        if is_raft { Subject::Cluster } else { Subject::Group(Text::new("billing").expect("a name")) },
     ];
     let cluster = format!(
         "mode {}\nseed {seed}\nbrokers {}\ntopic orders partitions {} replicas 3\n\
-         producer topics orders interval {}ms keys 40\nconsumer topics orders group billing",
+         producer topics orders interval {}ms keys 40\nconsumer topics orders{}",
         mode.name(),
         3 + rng.below(4),
         1 + rng.below(8),
         1000 / (1 + rng.below(50)),
+        if is_raft { "" } else { " group billing" },
     );
     running(&cluster, subjects[(seed / 3 % 7) as usize])
 }
@@ -249,7 +250,7 @@ fn a_crash_in_mid_flight_happens_at_the_moment_on_the_screen_and_its_result_pass
     assert_eq!(model.session.interventions().last().map(|done| done.time), Some(before.at.time));
     assert!(has_record(&frame(&mut model)), "the record flies on");
     let frames = play_until(&mut model, says("Result"));
-    let leads = frames.iter().position(says("lead")).expect("a new leader");
+    let leads = frames.iter().position(says("now leads")).expect("a new leader");
     println!("a failover: {} ms", leads as f64 * FRAME_MS);
     let result = model.passed_result().expect("a result");
     play(&mut model, 2);
@@ -288,7 +289,6 @@ fn a_vote_can_be_caught_and_lost() {
     model.send(ActMsg::Intercept(Action::Drop(vote)));
     let done = *model.session.interventions().last().expect("an action");
     assert_eq!((done.action, done.time), (Action::Drop(vote), caught.time));
-    model.send(TimeMsg::Toggle);
     play_until(&mut model, says("active"));
 }
 
@@ -332,7 +332,9 @@ fn an_unattended_run_pauses_except_in_a_presentation() {
     for is_presented in [false, true] {
         let mut model = sandbox();
         model.presentation.is_on = is_presented;
-        (0..6100).for_each(|_| drop(model.pass(100.0, || true)));
+        for _ in 0..6100 {
+            model.pass(100.0, || true);
+        }
         assert_eq!(model.playback.is_playing(), is_presented);
     }
 }

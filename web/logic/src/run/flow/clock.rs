@@ -111,8 +111,10 @@ impl Clock {
         self.changes.push_back(time);
     }
 
-    /// Forgets the future, because the user has acted. News stays on the screen if it `is_in_flight`.
+    /// Forgets the future, because the user has acted. News stays on the screen if it `is_in_flight`, and what follows
+    /// gets its slow motion.
     pub(crate) fn forget_future(&mut self, is_in_flight: impl Fn(&Hop) -> bool) {
+        self.credit_ms = self.credit_ms.max(0.0);
         self.upcoming.clear();
         self.changes.clear();
         self.news.retain(|hop| is_in_flight(hop));

@@ -83,6 +83,7 @@ pub(crate) fn lecture(
         busy: model.progress(),
         what_if: activities::what_if::projected(model).or_else(|| activities::answer_story::projected(model)),
         own_question: screens.plan.asked_question(model).map(|asked| plan::below_picture(&asked, lang, send)),
+        is_paused: model.has_continuous_pace() && !model.playback.is_playing(),
         offers_what_ifs: model.offers_what_ifs(),
         values: crate::widgets::values(&model.lesson_values()),
         send: send.clone(),

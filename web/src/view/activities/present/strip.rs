@@ -54,6 +54,8 @@ pub(super) struct StripProps {
     /// The lecturer's question on a demonstration's picture.
     pub(super) own_question: Option<Html>,
     pub(super) offers_what_ifs: bool,
+    /// Whether a cluster that could run continuously stands still.
+    pub(super) is_paused: bool,
     /// The values that decided what the card's key beat shows.
     pub(super) values: Html,
     pub(super) send: Dispatcher,
@@ -108,6 +110,7 @@ pub(super) fn strip(props: &StripProps) -> Html {
             <div class="strip-foot">
                 { for title.map(|title| html! { <p class="strip-title" data-testid="strip-title">{ title }</p> }) }
                 { for place.map(|place| html! { <p class="strip-place">{ place }</p> }) }
+                if props.is_paused { <p class="strip-place" data-testid="strip-paused">{ tr(lang, "present.paused") }</p> }
                 <span class="spring" />
                 { crate::view::caption::prompt_buttons(narration.prompt.as_deref().unwrap_or_default(), &send) }
                 { props.buttons.clone() }
