@@ -72,7 +72,8 @@ pub(crate) fn open(lang: Lang, theme: Theme) -> (Opening, Screens, RunSlot) {
     if !has_pace && !dom::is_embedded() {
         model.player.pace = Pace::Continuous(1.0);
     }
-    if dom::prefers_reduced_motion() && !model.welcome {
+    model.player.reduces_motion = dom::prefers_reduced_motion();
+    if model.player.reduces_motion && !model.welcome {
         model.playback.pause();
     }
     model.plain = is_plain();

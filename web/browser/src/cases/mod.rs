@@ -70,6 +70,7 @@ mod required;
 mod results;
 mod rounds;
 mod runner;
+mod running;
 mod scenes;
 mod scorm;
 mod script_api;
@@ -167,6 +168,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("oncall", oncall::CASES),
     ("labs", labs::CASES),
     ("lessons", lessons::CASES),
+    ("running", running::CASES),
     ("stories", stories::CASES),
     ("articles", articles::CASES),
     ("search", search::CASES),

@@ -189,28 +189,20 @@ fn check_budget(frames: &[Frame]) {
 fn the_clock_keeps_its_rules_in_each_scene_and_mode() {
     let mut turning_points = 0;
     let rounds = test_support::fixed_sample(0..5, 1);
-    let mut failures = Vec::new();
     for seed in rounds.iter().flat_map(|round| (0..21).map(move |index| 1000 + 21 * round + index)) {
-        let result = std::panic::catch_unwind(|| {
-            let mut model = seeded(seed);
-            println!("seed {seed}: {:?} in {:?}", model.subject(), model.session.genesis().mode);
-            let mut frames = Vec::new();
-            watch(&mut model, 25, &mut frames);
-            let leader = model.session.view().partitions[0].leader.expect("a leader");
-            act(&mut model, &format!("crash {leader}"));
-            watch(&mut model, 40, &mut frames);
-            act(&mut model, &format!("start {leader}"));
-            watch(&mut model, 35, &mut frames);
-            check_causes(&frames);
-            check_budget(&frames);
-            check_turning_points(&model, &frames)
-        });
-        match result {
-            Ok(n) => turning_points += n,
-            Err(_) => failures.push(seed),
-        }
+        let mut model = seeded(seed);
+        println!("seed {seed}: {:?} in {:?}", model.subject(), model.session.genesis().mode);
+        let mut frames = Vec::new();
+        watch(&mut model, 25, &mut frames);
+        let leader = model.session.view().partitions[0].leader.expect("a leader");
+        act(&mut model, &format!("crash {leader}"));
+        watch(&mut model, 40, &mut frames);
+        act(&mut model, &format!("start {leader}"));
+        watch(&mut model, 35, &mut frames);
+        check_causes(&frames);
+        check_budget(&frames);
+        turning_points += check_turning_points(&model, &frames);
     }
-    assert_eq!(failures, [0; 0]);
     assert!(turning_points > 21 * rounds.len(), "{turning_points}");
 }
 

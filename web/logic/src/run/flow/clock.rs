@@ -39,6 +39,8 @@ const DOUBLING_MS: f64 = 800.0;
 const MAX_HURRY: f64 = 32.0;
 /// The end of a wait is at least this many milliseconds away at the current speed, until that is real time.
 const BRAKING_MS: f64 = 1200.0;
+/// How many times faster the time between two messages passes, in a scene where nothing else moves.
+const SKIPPING: f64 = 10.0;
 /// How far the clock wants to know the future in real time.
 const FORESIGHT: Span = Span::secs(3);
 
@@ -63,6 +65,8 @@ pub(crate) struct Clock {
     last_change: Time,
     /// How many times faster than real time a wait runs.
     hurry: f64,
+    /// Whether the scene draws no timer, so that it stands still between messages.
+    pub(crate) skips_silence: bool,
 }
 
 impl Clock {
@@ -79,6 +83,7 @@ impl Clock {
             traffic_until: Time::ZERO,
             last_change: time,
             hurry: 1.0,
+            skips_silence: false,
         }
     }
 
@@ -217,7 +222,9 @@ impl Clock {
         // A message on a slow link must not speed up the others.
         let shortest = spans.clone().fold(f64::INFINITY, f64::min);
         let mean = spans.sum::<f64>() / self.news.len().max(1) as f64;
-        let rate = if self.news.is_empty() {
+        let rate = if self.skips_silence && self.news.is_empty() && self.pulses.is_empty() {
+            REAL_TIME * self.hurry.max(SKIPPING)
+        } else if self.news.is_empty() {
             REAL_TIME * self.hurry
         } else {
             (mean / HOP_MS).min(shortest / MIN_HOP_MS).min(REAL_TIME)

@@ -8,6 +8,7 @@ use super::session::Session;
 use clock::Clock;
 use kraftscope_core::account::Passage;
 use kraftscope_core::beats::{Content, Hop, Position, Scout, Subject};
+use kraftscope_core::mode::Mode;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_scenes::Transit;
 use std::rc::Rc;
@@ -78,6 +79,7 @@ impl Flow {
             self.subject = subject;
             self.is_over = false;
         }
+        self.clock.skips_silence = subject == Subject::Metadata && session.genesis().mode == Mode::ZooKeeper;
         let mut has_time = true;
         while has_time && !self.is_over && self.scout.position().time < self.clock.foresight() {
             (0..EVENTS_PER_CHECK).for_each(|_| self.examine_event(session));

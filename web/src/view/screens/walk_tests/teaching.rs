@@ -171,12 +171,12 @@ fn a_challenge_is_created_from_the_users_run_also_after_a_lesson() {
 #[test]
 fn the_whiteboard_has_the_high_watermark_that_a_crashed_leader_had_reached() {
     let mut page = TestPage::start("sandbox");
-    page.run_until("acked >= 1");
+    page.run_until("acked >= 13");
     act(&mut page, "crash broker-1");
     page.send(DrawnMsg::EditMoment);
     page.rest();
     let board = &page.screens.whiteboard;
-    assert_eq!((board.state().high_watermark, board.lacks_history()), (Some(1), false));
+    assert_eq!((board.state().high_watermark, board.lacks_history()), (Some(13), false));
 }
 
 #[test]
