@@ -237,6 +237,7 @@ impl Context {
     pub fn follow(&mut self) {
         self.stage.player.jump(self.stage.session.now());
         self.stage.reel.clear(&mut self.stage.playback);
+        self.stage.news_at_rest.take();
         self.stage.filter.reset_if_cut(&self.stage.session);
     }
 

@@ -49,7 +49,8 @@ impl Model {
         let is_free = self.activity.scope() == Some(Scope::Free)
             && !self.welcome
             && self.playback.end().is_none()
-            && self.followed.is_none();
+            && self.followed.is_none()
+            && self.presentation.plan.is_none();
         ((is_chosen && is_free) || self.player.loop_range.is_some())
             && self.session.has_story()
             && self.viewpoint.is_none()

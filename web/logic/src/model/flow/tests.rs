@@ -320,6 +320,15 @@ fn a_step_gives_a_beat_with_its_caption() {
 }
 
 #[test]
+fn a_lesson_plays_beat_by_beat_and_the_sandbox_goes_on_continuously() {
+    let mut model = sandbox();
+    model.send(crate::activities::lesson::LessonMsg::Open("01-partition".into()));
+    assert!(model.is_guided() && !model.has_continuous_pace());
+    model.send(PageMsg::Sandbox);
+    assert!(model.has_continuous_pace());
+}
+
+#[test]
 fn an_unattended_run_pauses_except_in_a_presentation() {
     for is_presented in [false, true] {
         let mut model = sandbox();

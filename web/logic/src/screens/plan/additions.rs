@@ -7,6 +7,7 @@ use crate::activities::compare::CompareMsg;
 use crate::address::Page;
 use crate::i18n::tr;
 use crate::model::PageMsg;
+use crate::run::player::Pace;
 use crate::screens::{Client, Context};
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::plan::{Addition, FIRST_CLASS, PlanStep};
@@ -69,6 +70,10 @@ impl Plans {
         cx.send(PageMsg::Sandbox);
         cx.send(CompareMsg::Close);
         cx.model.playback.pause();
+        // A rehearsal records beats.
+        if let Pace::Continuous(speed) = cx.model.player.pace {
+            cx.model.player.pace = Pace::Beats(speed);
+        }
         self.rehearsal.restart();
         self.memory.is_rehearsing = true;
     }
