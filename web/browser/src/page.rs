@@ -319,6 +319,12 @@ impl Page {
             .with_context(|| format!("typing into `{css}`"))
     }
 
+    /// Chooses the pace that stops for choices and results.
+    pub(crate) fn play_by_beats(&self) -> Result<()> {
+        self.select("pace", "beats")?;
+        self.close_menu()
+    }
+
     /// Presses keys, such as `["Space", "Shift+ArrowRight", "k"]`.
     pub(crate) fn press(&self, keys: &[&str]) -> Result<()> {
         self.session.press(keys).with_context(|| format!("pressing {keys:?}"))

@@ -22,6 +22,8 @@ use std::rc::Rc;
 pub(super) const TRANSIT_KEY: &str = "transit ";
 /// The part of its way on which a pulse fades in, and on which it fades out.
 const PULSE_FADE: f64 = 0.12;
+/// How far a message has come when it leaves.
+const HEAD_START: f64 = 0.01;
 /// How far a heart has come when its ring begins to glow.
 const GLOW_START: f64 = 0.5;
 
@@ -107,8 +109,8 @@ pub(crate) fn draw(
     }
 }
 
-/// Names the messages of a paused run, one for each sender.
-pub(crate) fn label(canvas: &mut Canvas<'_>, view: &ClusterView, transits: &[Transit]) {
+/// The names of the messages that are drawn, for a paused run.
+pub(crate) fn names(canvas: &Canvas<'_>, view: &ClusterView, transits: &[Transit]) -> Vec<Callout> {
     let callout = |Transit { hop, .. }: &Transit| {
         let Content::News(_, signs) = &hop.content else { return None };
         let Message { trip, tone, .. } = message(canvas, hop, *signs.first()?);
@@ -116,8 +118,7 @@ pub(crate) fn label(canvas: &mut Canvas<'_>, view: &ClusterView, transits: &[Tra
         let packet = view.flights.iter().find(|flight| flight.id == hop.id)?;
         Some(Callout::new(trip.from, stranded::flight_name(canvas, packet), tone).outlined())
     };
-    let callouts = transits.iter().filter_map(callout).collect();
-    lapse::name_messages(canvas, callouts);
+    transits.iter().filter_map(callout).collect()
 }
 
 /// Gives each item a key that stays the same while its message travels.
@@ -167,6 +168,8 @@ fn draw_news(
     signs: &[Sign],
     tokens: &mut Vec<Rect>,
 ) {
+    // A beat hides a message until it moves.
+    let along = along.max(HEAD_START);
     let packet = view.flights.iter().find(|flight| flight.id == hop.id);
     let is_lost = packet.is_some_and(|it| it.lost || it.blocked) || wire::has_failed(view, hop.to);
     let mut items = Vec::new();
@@ -178,9 +181,9 @@ fn draw_news(
         };
         routes.push(route);
         let flight = Flight::alone(canvas, message, route);
-        let moment = Moment { progress: *along, changed: 0.0, moved: 0.0 };
+        let moment = Moment { progress: along, changed: 0.0, moved: 0.0 };
         items.extend(flight.items(0, moment, tokens, &mut Handles::default()));
-        if let Some((packet, area)) = packet.zip(flight.token_area(*along)) {
+        if let Some((packet, area)) = packet.zip(flight.token_area(along)) {
             let area = area.union(Rect::around(area.middle(), SIGN, SIGN)).grow(SIGN / 4.0);
             canvas.target(Hit::Flight(hop.id), area, stranded::describe(canvas, packet));
         }

@@ -97,6 +97,10 @@ pub(crate) fn rings(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
         let area = Rect::around(centre, 2.0 * radius, 2.0 * radius).at_least(SIGN_WIDTH);
         canvas.picture.targets.push(Target { hit: Hit::Timer(node, timer), area, label: String::new() });
     }
+    // A timer's button on the rim of a dial lies above the wires that end there.
+    let is_on_rim = |it: &mut Target| matches!(it.hit, Hit::Timer(..)) && !it.label.is_empty();
+    let buttons = Vec::from_iter(canvas.picture.targets.extract_if(.., is_on_rim));
+    canvas.picture.targets.extend(buttons);
 }
 
 /// The target of a countdown: the process that it tracks, and the timer that enforces it, which may run elsewhere.

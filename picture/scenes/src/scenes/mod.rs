@@ -15,7 +15,7 @@ pub mod sequence;
 pub(crate) mod znodes;
 mod zookeeper;
 
-use crate::motion::lapse::{draw_clock, draw_traffic, route_of};
+use crate::motion::lapse::{draw_clock, draw_traffic, name_messages, route_of};
 use crate::motion::transit::{self, Transit};
 use crate::parts::canvas::{self, Canvas, CanvasOf, Cues};
 use crate::parts::conventions::Conventions;
@@ -38,7 +38,8 @@ impl Stage<'_> {
         countdown::draw(&mut canvas, snapshot.overdue(time), time);
         parts::guesses::invite(&mut canvas);
         if self.subject == Subject::Cluster {
-            cluster::traffic::flights(&mut canvas, &snapshot.view, time);
+            let names = cluster::traffic::flights(&mut canvas, &snapshot.view, time, &[]);
+            name_messages(&mut canvas, names);
         }
         canvas.picture
     }
@@ -53,7 +54,11 @@ impl Stage<'_> {
             _ => Vec::from_iter(route_of(canvas, pulse)),
         });
         if self.viewer.is_paused {
-            transit::label(&mut canvas, view, transits);
+            let mut names = transit::names(&canvas, view, transits);
+            if self.subject == Subject::Cluster {
+                names.extend(cluster::traffic::flights(&mut canvas, view, time, transits));
+            }
+            name_messages(&mut canvas, names);
         }
         canvas.picture
     }

@@ -140,7 +140,7 @@ fn exports_scenes(page: &mut Page) -> Result<()> {
     ensure!(cluster.contains("is fenced"), "the beat's label is not among {cluster}");
     page.run("kraftscope.scene('partition orders-0'); kraftscope.beat()", &[])?;
     let caption = page.js_text("kraftscope.at().beat.text")?;
-    let (wrapped, _) = words(&[("size", "phone")])?;
+    let (wrapped, _) = words(&[("size", "phone"), ("caption", "with")])?;
     ensure!(wrapped.contains(&caption) && wrapped.contains("ISR"), "no '{caption}' among {wrapped}");
     let (bare, svg) = words(&[("theme", "mono"), ("caption", "without")])?;
     ensure!(!bare.contains(&caption) && bare.contains("Broker 2"), "{bare}");

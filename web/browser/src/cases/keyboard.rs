@@ -157,6 +157,7 @@ fn play_past_deadline(page: &Page) -> Result<()> {
 fn speaks(page: &mut Page) -> Result<()> {
     // The first line is the caption, and its reason follows.
     const SAID: &str = r"aloud.textContent.split('\n')[0].trim()";
+    page.play_by_beats()?;
     page.run("kraftscope.pause()", &[])?;
     for _ in 0..3 {
         page.press(&["ArrowRight"])?;

@@ -210,14 +210,19 @@ fn splits(page: &mut Page) -> Result<()> {
 pub(super) fn loses_a_record(page: &mut Page) -> Result<()> {
     page.reset()?;
     page.open("?newcomer#sandbox")?;
-    let prepare = "const k = kraftscope; k.pause(); k.seekTime(16000); k.act('acks producer-1 1')";
+    page.play_by_beats()?;
+    page.run("kraftscope.pause()", &[])?;
+    page.click("send-menu")?;
+    page.click("do-stop-sending")?;
+    let prepare =
+        "const k = kraftscope; k.pause(); k.seekTime(k.at().time + 3000); k.act('acks producer-1 1')";
     page.run(prepare, &[])?;
+    let end = "kraftscope.view().partitions[0].copies[0].log.end";
+    let before = page.js_number(end)?;
     page.click("send-menu")?;
     page.click("do-send-one")?;
     page.run("kraftscope.beat()", &[])?;
-    page.wait_until(
-        "kraftscope.at().beat?.kind === 'append' && kraftscope.view().partitions[0].copies[0].log.end === 2",
-    )?;
+    page.wait_until(&format!("kraftscope.at().beat?.kind === 'append' && {end} === {before} + 1"))?;
     page.click("break-menu")?;
     page.click("do-crash-leader")?;
     page.click("lose-copies")?;

@@ -47,6 +47,8 @@ fn sends_own_record(page: &mut Page) -> Result<()> {
     page.click("send-menu")?;
     page.click("do-send-own")?;
     page.type_into("own-record-input", "<b>pizza")?;
+    // With its query, the page would start over.
+    page.run("history.replaceState(history.state, '', location.pathname + location.hash)", &[])?;
     page.reload()?;
     page.wait_until("document.querySelector('[data-testid=own-record-input]')?.value === '<b>pizza'")?;
     page.press(&["Enter"])?;

@@ -3,6 +3,7 @@
 
 use super::{legend, links};
 use crate::geometry::{Curve, Rect};
+use crate::motion::Transit;
 use crate::motion::lapse::{self, Stream};
 use crate::parts;
 use crate::parts::canvas::Canvas;
@@ -143,9 +144,14 @@ fn pulse_shapes(stream: &Stream, progress: f64, handles: &mut Handles) -> Vec<Sh
     shapes
 }
 
-/// Draws the messages that are in flight at `now`, each of which can be picked. With details, a paused run names the
-/// first message of each sender in that sender's slot.
-pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
+/// Draws the messages that are in flight at `now` and not `drawn` already. Each can be picked. Returns the names that a
+/// paused run shows with details.
+pub(crate) fn flights(
+    canvas: &mut Canvas<'_>,
+    view: &ClusterView,
+    now: Time,
+    drawn: &[Transit],
+) -> Vec<Callout> {
     let viewer = canvas.stage.viewer;
     let is_notable =
         |flight: &&FlightView| !flight.routine || viewer.selected == Some(Hit::Flight(flight.id));
@@ -154,6 +160,7 @@ pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
     let flights =
         view.flights.iter().filter(|flight| !is_simplified || (is_notable(flight) && !flight.blocked));
     let flights = flights.filter(|flight| !crate::wire::has_outlived_sender(view, flight));
+    let flights = flights.filter(|flight| drawn.iter().all(|transit| transit.hop.id != flight.id));
     // The messages that a cut link holds are all in one place, so only the latest of each kind is drawn.
     let kind = |flight: &FlightView| (flight.from, flight.to, flight.api, flight.request);
     let is_held = |flight: &FlightView| flight.blocked && flight.deliver_at <= now;
@@ -189,5 +196,5 @@ pub(crate) fn flights(canvas: &mut Canvas<'_>, view: &ClusterView, now: Time) {
             callouts.push(Callout::new(sender, stranded::flight_name(canvas, flight), tone).outlined());
         }
     }
-    lapse::name_messages(canvas, callouts);
+    callouts
 }
