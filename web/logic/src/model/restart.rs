@@ -53,6 +53,10 @@ impl Model {
             }
             Restart::Partitions(topic, count) => {
                 genesis.topics.iter_mut().find(|spec| spec.name == topic)?.partitions = count;
+                // Without keys, steady traffic would stay in one partition for a whole batch.
+                for producer in genesis.producers.iter_mut().filter(|it| it.interval.0 > 0 && it.keys == 0) {
+                    producer.keys = 2 * u32::from(count);
+                }
                 let scene =
                     if let Subject::Group(_) = self.subject() { self.subject() } else { Subject::Logs };
                 let args = vec![("topic", topic.to_string()), ("n", count.to_string())];

@@ -1,7 +1,8 @@
 //! Plays seeded runs frame by frame, and checks the rules of the clock.
 
 use super::*;
-use crate::model::{ActMsg, PageMsg, Theme, WhyMsg};
+use crate::model::restart::Restart;
+use crate::model::{ActMsg, PageMsg, RunMsg, Theme, WhyMsg};
 use crate::run::select::{Ask, Selection, WindowPoint};
 use crate::run::session::Session;
 use kraftscope_core::account::{Story, TurningPoint};
@@ -326,6 +327,20 @@ fn a_lesson_plays_beat_by_beat_and_the_sandbox_goes_on_continuously() {
     assert!(model.is_guided() && !model.has_continuous_pace());
     model.send(PageMsg::Sandbox);
     assert!(model.has_continuous_pace());
+}
+
+#[test]
+fn steady_traffic_reaches_each_partition_that_is_added() {
+    let mut model = sandbox();
+    let topic = model.session.genesis().topics[0].name;
+    model.send(RunMsg::Restart(Restart::Partitions(topic, 3)));
+    let ends = |model: &Model| {
+        Vec::from_iter(model.session.view().partitions.iter().map(|row| row.copies[0].log.end))
+    };
+    let before = ends(&model);
+    model.send(TimeMsg::Play);
+    play(&mut model, 30);
+    assert!(before.len() == 3 && before.iter().zip(ends(&model)).all(|(old, new)| *old < new), "{before:?}");
 }
 
 #[test]
