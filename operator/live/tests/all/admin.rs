@@ -158,6 +158,7 @@ fn replace(client: &mut Client, kind: i8, name: &str, configs: &[(&str, &str)]) 
 fn a_setting_that_would_have_no_effect_is_refused_and_changes_nothing() {
     const INVALID_CONFIG: i16 = 40;
     let (live, addresses) = start("brokers 1\ntopic orders\n");
+    topic(&addresses[..1], "orders");
     let mut client = Client::to(addresses[0], "admin");
     let config =
         CreatableTopicConfig::default().with_name(word("preallocate")).with_value(Some(word("true")));
@@ -183,6 +184,7 @@ fn a_setting_that_would_have_no_effect_is_refused_and_changes_nothing() {
 #[test]
 fn a_throttle_applies_to_the_listed_replicas_until_it_is_removed() {
     let (live, addresses) = start("brokers 2\ntopic orders partitions 2 replicas 2\n");
+    topic(&addresses[..1], "orders");
     let mut client = Client::to(addresses[0], "admin");
     let list = [("leader.replication.throttled.replicas", "0:1,1:1,1:2")];
     let rate = [("leader.replication.throttled.rate", "1000")];
