@@ -23,7 +23,7 @@ const HOLDERS: [(&str, &[&str]); 9] = [
         ],
     ),
     ("mode-menu", &["mode-kraft", "mode-zookeeper", "mode-kafkaraft", "release", "compare"]),
-    ("speed-menu", &["pace", "speed", "step-size", "until", "notable", "to-start"]),
+    ("speed-menu", &["pace", "speed-factor", "step-size", "until", "notable", "to-start"]),
     ("break-menu", &["do-undo", "do-healthy", "do-each-", "do-start-all", "do-heal-network"]),
     ("what-if-all", &["if-"]),
     ("inspect", &["tab-"]),

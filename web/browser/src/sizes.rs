@@ -38,7 +38,7 @@ pub(crate) fn measure(page: &mut Page, seconds: u32) -> Result<()> {
         );
         page.run("kraftscope.load(arguments[0])", &[json!(text)])?;
         page.select("pace", "constant")?;
-        page.select("speed", "100")?;
+        page.select("speed-factor", "100")?;
         page.close_menu()?;
         let mut frames = json!(null);
         for _ in 0..seconds.div_ceil(SLICE) {

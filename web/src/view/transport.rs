@@ -104,7 +104,13 @@ pub(super) fn speeds(lang: Lang, pace: Pace, is_live: bool, send: &Dispatcher) -
     let onchange =
         send.on_change(move |value| TimeMsg::SetPace(value.parse().map_or(pace, |it| pace.at(it))));
     let options = pace.factors(is_live).iter().map(|factor| (factor.to_string(), format!("× {factor}")));
-    select("speed", tr(lang, "transport.speed"), options.collect(), &pace.factor().to_string(), onchange)
+    select(
+        "speed-factor",
+        tr(lang, "transport.speed"),
+        options.collect(),
+        &pace.factor().to_string(),
+        onchange,
+    )
 }
 
 /// `00:02:30.005`, as in the logs of an incident, whose run starts at midnight.

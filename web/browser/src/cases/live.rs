@@ -95,15 +95,15 @@ fn holds(page: &mut Page) -> Result<()> {
     let event = page.js_number("kraftscope.at().event")?;
     page.click("forward")?;
     page.wait_until(&format!("kraftscope.at().event > {event}"))?;
-    page.select("speed", "0.1")?;
+    page.select("speed-factor", "0.1")?;
     page.click("play")?;
     stands(page, "runs")?;
     client.hears_at_last()?;
-    page.reveal("speed")?;
-    page.wait_until("document.querySelector('[data-testid=speed]')?.value === '0.1'")?;
+    page.reveal("speed-factor")?;
+    page.wait_until("document.querySelector('[data-testid=speed-factor]')?.value === '0.1'")?;
     page.close_menu()?;
 
-    page.select("speed", "1")?;
+    page.select("speed-factor", "1")?;
     page.run("kraftscope.act('crash broker-1')", &[])?;
     page.wait_until("kraftscope.view().brokers[0].health === 'Down'")?;
     ensure!(!client.hears(), "a dead broker says nothing");
