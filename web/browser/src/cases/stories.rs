@@ -51,7 +51,7 @@ fn sends_own_record(page: &mut Page) -> Result<()> {
     page.run("history.replaceState(history.state, '', location.pathname + location.hash)", &[])?;
     page.reload()?;
     page.wait_until("document.querySelector('[data-testid=own-record-input]')?.value === '<b>pizza'")?;
-    page.press(&["Enter"])?;
+    page.click("own-record-send")?;
     page.wait_until("!document.querySelector('[data-testid=own-record-input]')")?;
     page.select("scene-picker", "partition orders-0")?;
     page.wait_until(
