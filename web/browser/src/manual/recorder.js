@@ -5,7 +5,7 @@ const FRAME_MILLIS = 100;
 // How long a change of the scene moves, and how long a recording goes on after its text has appeared.
 const MOTION_MILLIS = 1000;
 const HOLD_MILLIS = 2500;
-const BYTES_PER_MILLI = 35;
+const BYTES_PER_MILLI = 80;
 const MAX_MILLIS = 40000;
 
 let now = performance.now();

@@ -77,17 +77,6 @@ const COMPACT: Density = Density {
 const LOW_CARDS: Density = Density { controller: CardForm::Low(1), ..COMPACT };
 const FLAT: Density = Density { is_flat: true, ..LOW_CARDS };
 const LOW_PRODUCERS: Density = Density { producer: CardForm::Low(1), outside_heading: 0.0, ..FLAT };
-const TIGHT: Density = Density {
-    max_clients: 1,
-    outside_heading: 0.0,
-    lane_height: 44.0,
-    gap: space::HAIR,
-    frame: space::TIGHT,
-    ruler: 20.0,
-    min_records: 4,
-    clearance: space::HAIR,
-    ..FLAT
-};
 
 pub(super) const WIDE: &[Density] = &[
     Density {
@@ -106,9 +95,17 @@ pub(super) const WIDE: &[Density] = &[
     LOW_PRODUCERS,
     Density { max_clients: 2, ..LOW_PRODUCERS },
     Density { max_clients: 1, outside_heading: 0.0, ..FLAT },
-    TIGHT,
-    // A projector of 1024 x 768 has the width for flat lanes only with three records.
-    Density { min_records: 3, ..TIGHT },
+    Density {
+        max_clients: 1,
+        outside_heading: 0.0,
+        lane_height: 44.0,
+        gap: space::HAIR,
+        frame: space::TIGHT,
+        ruler: 20.0,
+        min_records: 4,
+        clearance: space::HAIR,
+        ..FLAT
+    },
 ];
 
 const COLUMN: Density = Density {

@@ -47,7 +47,8 @@ const TIMER_RING: f64 = 38.0;
 const SITE_WIDTH: f64 = 32.0;
 /// What the word for an election timer adds to it.
 const TIMER_WIDTH: f64 = 48.0;
-const SLOT_WIDTH: f64 = 158.0;
+/// A wider slot would leave a projector of 1024 x 768 no room for flat lanes.
+const SLOT_WIDTH: f64 = 156.0;
 /// The part of a header line that the slot leaves to the name and the status, if the line is long enough.
 const TITLE_WIDTH: f64 = 200.0;
 /// The least part of it in which there is a session ring too.
