@@ -362,6 +362,9 @@ fn active(scene: &Scene<'_, '_>) -> Fact {
             None => Fact::new(stage.text("none-active"), Paint::Bad),
         };
     };
+    if active.health == Health::Paused {
+        return Fact::new(stage.count("ring.frozen", stage.words.node(active.id)), Paint::Bad);
+    }
     let brief = stage.count("ring.active", stage.words.node(active.id));
     if !scene.shows(Sign::Epochs) {
         return Fact::new(brief, Paint::Heart);

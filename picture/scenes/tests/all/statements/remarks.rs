@@ -164,6 +164,7 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
         truth.is_up(said.node("n"))
             && truth.view.controllers.iter().any(|it| it.id == said.node("n") && it.active)
     }),
+    (&["ring.frozen"], |truth, said| truth.health[&said.node("n")] == Health::Paused),
     (&["ring.apart"], |truth, said| {
         let side = said.nodes("n");
         let others = || truth.servers().filter(|it| !side.contains(it));
