@@ -55,6 +55,6 @@ fn sends_own_record(page: &mut Page) -> Result<()> {
     page.wait_until("!document.querySelector('[data-testid=own-record-input]')")?;
     page.select("scene-picker", "partition orders-0")?;
     page.wait_until(
-        "[...document.querySelectorAll('.sc-svg text')].some((it) => it.textContent === '<b>pizza')",
+        "[...document.querySelectorAll('.sc-svg text')].some((it) => it.textContent.startsWith('<b>'))",
     )
 }

@@ -89,8 +89,8 @@ impl Screen {
     pub(crate) fn show(&mut self, picture: &Picture) -> bool {
         let Picture { width, height, scale, .. } = *picture;
         if self.size.replace([width, height, scale]) != Some([width, height, scale]) {
-            set(&self.root, "width", &format!("{:.0}", width * scale));
-            set(&self.root, "height", &format!("{:.0}", height * scale));
+            set(&self.root, "width", &format!("{:.1}", width * scale));
+            set(&self.root, "height", &format!("{:.1}", height * scale));
             set(&self.root, "viewBox", &format!("0 0 {width:.1} {height:.1}"));
         }
         self.show_items(picture.painted());

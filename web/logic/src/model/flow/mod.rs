@@ -120,9 +120,6 @@ impl Model {
         let limit = flow.look_ahead(&self.session, self.subject(), go_on);
         let is_unsettled = experiment::awaits_result(self);
         if !self.is_pointing_at_message && !experiment::has_menu(self) {
-            if flow.ticker.is_behind() {
-                flow.clock.linger();
-            }
             flow.clock.advance(wall * self.player.pace.factor(), limit, is_unsettled);
             has_news |= self.roll_to_clock(&mut flow);
         }

@@ -31,8 +31,16 @@ pub(crate) enum Entry {
 pub(crate) struct Ticker(VecDeque<(Entry, f64)>);
 
 impl Ticker {
+    /// Turning points that wait for room share one entry, so that the caption does not fall far behind.
     pub(crate) fn add(&mut self, entry: Entry) {
-        self.0.push_back((entry, 0.0));
+        let is_waiting = self.0.len() > MAX_ENTRIES;
+        match (self.0.back_mut(), entry) {
+            (Some((Entry::Points(known), _)), Entry::Points(mut new)) if is_waiting => {
+                new.points.splice(..0, known.points.drain(..));
+                *known = new;
+            }
+            (_, entry) => self.0.push_back((entry, 0.0)),
+        }
     }
 
     /// Lets `wall` milliseconds pass. Returns whether an entry has gone. With `keeps_last`, the latest one stays.
@@ -44,11 +52,6 @@ impl Ticker {
             _ => *age >= READING_MS && !(is_last && keeps_last),
         };
         self.0.pop_front_if(is_read).is_some()
-    }
-
-    /// Whether an entry waits for room, so that the run must not get ahead of its caption.
-    pub(crate) fn is_behind(&self) -> bool {
-        self.0.len() > MAX_ENTRIES
     }
 
     /// The entries on the screen, oldest first.
