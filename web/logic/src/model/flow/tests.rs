@@ -11,6 +11,7 @@ use kraftscope_core::id::{NodeId, PacketId, Text, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::rng::Rng;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::view::PartitionView;
 use kraftscope_core::world::action::Action;
 use kraftscope_scenes::{Easing, Hit, Picture, Stage};
 
@@ -127,17 +128,28 @@ fn seeded(seed: u64) -> Model {
     running(&cluster, subjects[(seed / 3 % 7) as usize])
 }
 
-/// Plays for some seconds, and checks that the picture moves in each.
-fn watch(model: &mut Model, seconds: usize, frames: &mut Vec<Frame>) {
+/// Whether the scene draws only records, and none of its partitions has a running leader to take any.
+fn lacks_traffic(model: &Model) -> bool {
+    let is_down = |row: &PartitionView| row.leader.is_none_or(|leader| model.health(leader) != Health::Up);
+    matches!(model.subject(), Subject::Log(_) | Subject::Logs)
+        && model.subject().partitions(&model.session.view()).all(is_down)
+}
+
+/// Plays for some seconds, and checks that the picture moves in each. The first begins with the action, if there is one.
+fn watch(model: &mut Model, mut action: Option<String>, seconds: usize, frames: &mut Vec<Frame>) {
     for second in 0..seconds {
         let first = picture(model);
+        if let Some(line) = action.take() {
+            act(model, &line);
+        }
+        let lacked_traffic = lacks_traffic(model);
         let mut has_moved = false;
         for index in 1..=FRAMES_PER_SECOND {
             frames.push(frame(model));
             has_moved = has_moved || (index % 4 == 0 && picture(model).items != first.items);
         }
         assert!(
-            has_moved,
+            has_moved || lacked_traffic,
             "nothing moves in second {second} at {:?}: {:?}",
             model.position(),
             model.ticket()
@@ -194,12 +206,10 @@ fn the_clock_keeps_its_rules_in_each_scene_and_mode() {
         let mut model = seeded(seed);
         println!("seed {seed}: {:?} in {:?}", model.subject(), model.session.genesis().mode);
         let mut frames = Vec::new();
-        watch(&mut model, 25, &mut frames);
+        watch(&mut model, None, 25, &mut frames);
         let leader = model.session.view().partitions[0].leader.expect("a leader");
-        act(&mut model, &format!("crash {leader}"));
-        watch(&mut model, 40, &mut frames);
-        act(&mut model, &format!("start {leader}"));
-        watch(&mut model, 35, &mut frames);
+        watch(&mut model, Some(format!("crash {leader}")), 40, &mut frames);
+        watch(&mut model, Some(format!("start {leader}")), 35, &mut frames);
         check_causes(&frames);
         check_budget(&frames);
         turning_points += check_turning_points(&model, &frames);

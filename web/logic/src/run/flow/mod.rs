@@ -8,6 +8,7 @@ use super::session::Session;
 use clock::Clock;
 use kraftscope_core::account::Passage;
 use kraftscope_core::beats::{Content, Hop, Position, Scout, Subject};
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_scenes::Transit;
@@ -97,10 +98,18 @@ impl Flow {
         if sighting.is_change {
             self.clock.expect_change(self.scout.position().time);
         }
-        if let Some(hop) = sighting.hop {
+        if let Some(hop) = sighting.hop.filter(|hop| is_drawn(self.subject, hop)) {
             self.clock.expect(hop);
         }
     }
+}
+
+/// Whether a scene has both ends of a message. What it does not draw must cost no time.
+fn is_drawn(subject: Subject, hop: &Hop) -> bool {
+    let is_of_control_plane =
+        |node: NodeId| matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper);
+    !matches!(subject, Subject::Log(_) | Subject::Logs | Subject::Group(_))
+        || !(is_of_control_plane(hop.message.from) || is_of_control_plane(hop.to))
 }
 
 /// The news that is in flight at the cursor. It depends only on the run, so a paused picture is the same after a reload.
