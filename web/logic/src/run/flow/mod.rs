@@ -11,6 +11,7 @@ use kraftscope_core::beats::{Content, Hop, Position, Scout, Subject};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::wire::Api;
 use kraftscope_scenes::Transit;
 use std::rc::Rc;
 use ticker::Ticker;
@@ -95,21 +96,28 @@ impl Flow {
             self.is_over = true;
             return;
         };
+        if sighting.hop.as_ref().is_some_and(|hop| !is_drawn(self.subject, hop)) {
+            return;
+        }
         if sighting.is_change {
             self.clock.expect_change(self.scout.position().time);
         }
-        if let Some(hop) = sighting.hop.filter(|hop| is_drawn(self.subject, hop)) {
+        if let Some(hop) = sighting.hop {
             self.clock.expect(hop);
         }
     }
 }
 
-/// Whether a scene has both ends of a message. What it does not draw must cost no time.
+/// Whether a scene can draw a message. What it does not draw must cost no time.
 fn is_drawn(subject: Subject, hop: &Hop) -> bool {
     let is_of_control_plane =
         |node: NodeId| matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper);
-    !matches!(subject, Subject::Log(_) | Subject::Logs | Subject::Group(_))
-        || !(is_of_control_plane(hop.message.from) || is_of_control_plane(hop.to))
+    let has_control_plane = is_of_control_plane(hop.message.from) || is_of_control_plane(hop.to);
+    match subject {
+        Subject::Log(_) | Subject::Logs | Subject::Group(_) => !has_control_plane,
+        Subject::Metadata => !hop.message.is(Api::RequestVote) && !hop.message.is(Api::AppendEntries),
+        _ => true,
+    }
 }
 
 /// The news that is in flight at the cursor. It depends only on the run, so a paused picture is the same after a reload.
