@@ -46,15 +46,15 @@ fn sends_own_record(page: &mut Page) -> Result<()> {
     page.open("?newcomer#sandbox")?;
     page.click("send-menu")?;
     page.click("do-send-own")?;
-    page.type_into("own-record-input", "<b>pizza")?;
+    page.type_into("own-record-input", "<b>")?;
     // With its query, the page would start over.
     page.run("history.replaceState(history.state, '', location.pathname + location.hash)", &[])?;
     page.reload()?;
-    page.wait_until("document.querySelector('[data-testid=own-record-input]')?.value === '<b>pizza'")?;
-    page.click("own-record-send")?;
+    page.wait_until("document.querySelector('[data-testid=own-record-input]')?.value === '<b>'")?;
+    // A full log has no room for a longer value.
+    page.type_into("own-record-input", "i")?;
+    page.press(&["Enter"])?;
     page.wait_until("!document.querySelector('[data-testid=own-record-input]')")?;
     page.select("scene-picker", "partition orders-0")?;
-    page.wait_until(
-        "[...document.querySelectorAll('.sc-svg text')].some((it) => it.textContent.startsWith('<b>'))",
-    )
+    page.wait_until("[...document.querySelectorAll('.sc-svg text')].some((it) => it.textContent === '<b>i')")
 }
