@@ -8,6 +8,7 @@
 //! See [`super::transactional`] for transactions and `close` for shutdown. Left out: serializers, interceptors,
 //! flush.
 
+use super::Spread;
 use super::accumulator::RecordAccumulator;
 use super::consumer::ConsumerSpec;
 use super::network::{Answer, NetworkClient};
@@ -55,6 +56,9 @@ pub struct ProducerSpec {
     pub size: Option<u32>,
     /// The size of a compressed record, in hundredths of its original size; `None` means no compression.
     pub compression: Option<u32>,
+    /// The partitions that get the workload's records in each interval.
+    #[serde(skip_serializing_if = "Spread::is_one")]
+    pub spread: Spread,
 }
 
 impl ProducerSpec {
@@ -382,8 +386,19 @@ impl Producer {
         let key = key.unwrap_or_default();
         self.turn = self.turn.wrapping_add(1);
         let count = self.spec.burst.unwrap_or(1);
-        self.send(BlockedSend { count, ..BlockedSend::one(Target::Name(name), key, now) });
+        for partition in self.workload_partitions(name) {
+            self.send(BlockedSend { count, partition, ..BlockedSend::one(Target::Name(name), key, now) });
+        }
         self.unblock(settings, now, out);
+    }
+
+    /// The partitions of the workload's next sends. The partitioner chooses until the topic's metadata is known.
+    fn workload_partitions(&self, name: Text) -> Vec<Option<u16>> {
+        let metadata = &self.network.metadata;
+        match metadata.topic_named(name).map(|topic| metadata.partition_count(topic)) {
+            Some(count @ 1..) if self.spec.spread == Spread::All => (0..count).map(Some).collect(),
+            _ => alloc::vec![None],
+        }
     }
 
     /// Every incomplete batch: in-flight batches first, then queued batches in order.

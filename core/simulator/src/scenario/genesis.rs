@@ -430,6 +430,9 @@ fn push_plan(text: &mut String, genesis: &Genesis) {
         text.push_str("producer");
         push_topics(text, &producer.topics);
         text.push_str(&format!(" interval {} keys {}", words::show_span(producer.interval), producer.keys));
+        if !producer.spread.is_one() {
+            text.push_str(" partitions all");
+        }
         text.extend(producer.burst.map(|records| format!(" burst {records}")));
         text.extend(producer.size.map(|bytes| format!(" size {bytes}")));
         text.extend(producer.compression.map(|ratio| format!(" compression {}", Value::Ratio(ratio))));

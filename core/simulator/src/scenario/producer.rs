@@ -4,7 +4,7 @@ use super::genesis::{field, known, topics};
 use crate::world::{action, words};
 use alloc::format;
 use alloc::string::String;
-use kraftscope_protocol::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
+use kraftscope_protocol::client::{ConsumerSpec, ProducerSpec, Spread, TransactionalSpec};
 use kraftscope_protocol::config::parse_ratio;
 use kraftscope_protocol::time::Span;
 
@@ -18,6 +18,7 @@ pub(super) fn parse(rest: &[&str]) -> Result<ProducerSpec, String> {
             "topics",
             "interval",
             "keys",
+            "partitions",
             "acks",
             "transactional.id",
             "commit-every",
@@ -33,6 +34,11 @@ pub(super) fn parse(rest: &[&str]) -> Result<ProducerSpec, String> {
         None => false,
         Some("outside") => true,
         Some(other) => return Err(format!("from '{other}': the only valid form is 'from outside'")),
+    };
+    let spread = match field(rest, "partitions") {
+        None => Spread::One,
+        Some("all") => Spread::All,
+        Some(other) => return Err(format!("partitions '{other}': the only valid form is 'partitions all'")),
     };
     let records = field(rest, "commit-every").map(words::number).transpose()?;
     let transactional = match field(rest, "transactional.id") {
@@ -65,6 +71,7 @@ pub(super) fn parse(rest: &[&str]) -> Result<ProducerSpec, String> {
         transactional,
         reads,
         outside,
+        spread,
         burst: field(rest, "burst").map(words::number).transpose()?,
         size: field(rest, "size").map(words::size).transpose()?,
         compression: field(rest, "compression").map(compression).transpose()?,

@@ -141,6 +141,11 @@ impl Genesis {
             }
             self.validate_transactional(producer, acks)?;
             self.validate_sizes(producer)?;
+            if producer.transactional.is_some() && !producer.spread.is_one() {
+                return refuse(String::from(
+                    "producer partitions all: this cannot be combined with a transactional.id; remove one of them",
+                ));
+            }
             if producer.keys > 10_000 {
                 return refuse(format!("producer keys {}: must be at most 10000", producer.keys));
             }

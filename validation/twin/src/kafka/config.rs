@@ -25,7 +25,8 @@ const CONTROLLER_IDS: u32 = 100_000;
 /// The reasons why Kafka cannot be set up as this cluster.
 pub(crate) fn obstacles(genesis: &Genesis) -> Vec<String> {
     let has_workload = |spec: &kraftscope_core::client::ProducerSpec| {
-        spec.reads.is_some() || spec.outside || spec.burst.is_some() || spec.compression.is_some()
+        let is_bulk = spec.burst.is_some() || spec.compression.is_some() || !spec.spread.is_one();
+        is_bulk || spec.reads.is_some() || spec.outside
     };
     let features = [
         (genesis.mode == Mode::KafkaRaft, "`mode kafkaraft` does not exist in Kafka"),
@@ -36,7 +37,7 @@ pub(crate) fn obstacles(genesis: &Genesis) -> Vec<String> {
         (matches!(genesis.latency, Latency::Regions | Latency::Continents), "use `link-delay` for latency"),
         (
             genesis.producers.iter().any(has_workload),
-            "`reads`, `burst`, `compression` and `from` are not supported",
+            "`reads`, `burst`, `compression`, `partitions` and `from` are not supported",
         ),
         (nodes(genesis).len() > MAX_PROCESSES, "the twin runs at most 20 processes"),
     ];
