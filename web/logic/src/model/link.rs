@@ -47,9 +47,10 @@ impl Model {
 
     /// Creates a link to this target with the current display options.
     pub fn link_to(&self, place: Place) -> Vec<Effect> {
-        // A card, a challenge and a claim choose their own scene.
+        // A card, a challenge and a claim choose their own scene, but their bare run does not.
+        let is_run = matches!(place, Place::Run(_));
         let mut address = Address { lang: Some(self.lang), plain: Some(self.plain), ..place.into() };
-        if !self.is_guided() && self.page.is_none() {
+        if (is_run || !self.is_guided()) && self.page.is_none() {
             address.scene = self.view_name();
             address.explanation = self.explanation();
         }

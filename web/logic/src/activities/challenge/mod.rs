@@ -292,8 +292,8 @@ impl Activity for ChallengeState {
             (None, "") => format!("challenge {}", Attempt::name_of_text(&self.definition.text())),
             (None, name) => format!("challenge {name}"),
         };
-        // A solved challenge has its record, and starts afresh.
-        let is_over = self.solved.is_some() || self.shown;
+        // The student's own solution stays until they restart, except in homework, which has its answer.
+        let is_over = self.shown || (self.solved.is_some() && self.homework.is_some());
         let progress = if is_over { 0 } else { self.moves(model) + self.hints };
         Attempt::at(&name, progress as u32, model)
     }
