@@ -39,11 +39,11 @@ pub use sign::Sign;
 
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
-use kraftscope_core::short::ShortMap;
 use kraftscope_core::world::genesis::Genesis;
+use std::collections::HashMap;
 use std::sync::OnceLock;
 
-type Texts = ShortMap<String, String>;
+type Texts = HashMap<String, String>;
 
 /// The loaded strings, indexed by language.
 static LEARNED: [OnceLock<Texts>; Lang::ALL.len()] = [const { OnceLock::new() }; Lang::ALL.len()];

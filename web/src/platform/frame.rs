@@ -21,7 +21,7 @@ pub struct Tick {
     pub transits: Option<Rc<[Transit]>>,
     /// Whether the run is playing.
     pub playing: bool,
-    /// Which layout a frame of a wait uses.
+    /// Which layout the frame uses.
     pub layout: Layout,
     /// Whether the user prefers reduced motion.
     pub reduced_motion: bool,
@@ -29,7 +29,7 @@ pub struct Tick {
     pub wall: f64,
 }
 
-/// Which layout a frame of a wait uses. A large cluster has no time to lay out every frame while it plays.
+/// Which layout a frame uses. A large cluster's wait and a running cluster have no time to lay out every frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Layout {
     /// The frame is laid out for its own time.

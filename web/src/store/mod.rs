@@ -413,15 +413,22 @@ impl Store {
             model.player.reduces_motion = dom::prefers_reduced_motion();
             let worked = model.work(|| clock() - wall < jobs::WORK_PER_FRAME);
             let is_copying = model.session.continue_snapshot();
-            let layout = self.choose_layout(&model, is_copying);
-            let for_beats =
-                if is_deferred || is_copying || layout == Layout::Renewed { 0.0 } else { BEATS_PER_FRAME };
-            let has_slices = model.plays_beats() || model.flows();
+            let flows = model.flows();
+            let layout = (!flows).then(|| self.choose_layout(&model, is_copying));
+            let for_beats = if is_deferred || is_copying || layout == Some(Layout::Renewed) {
+                0.0
+            } else {
+                BEATS_PER_FRAME
+            };
+            let has_slices = model.plays_beats() || flows;
             let until = if has_slices { clock() + for_beats } else { wall + EVENTS_PER_FRAME };
             let happened = model.pass(passed, || clock() < until);
             let found = model.panels.tab == Tab::Events && model.panels.dock_open && model.search_events();
             let faded = model.fade(passed);
             let checked = model.continue_checks(|| clock() - wall < jobs::CHECKS_PER_FRAME);
+            let layout = layout.unwrap_or_else(|| {
+                self.choose_running_layout(is_deferred || clock() - wall > BUSY_FRAME / 2.0)
+            });
             (worked || happened || found || faded || checked || is_solved, layout)
         };
         let has_news = self.feed(Input::Frame(wall));

@@ -9,6 +9,8 @@ use crate::platform::frame::{Layout, Tick};
 /// While a large cluster plays, a wait is laid out once in this many frames. Its clock and its messages move in every
 /// frame, and its rings and timers only then.
 const FRAMES_PER_LAYOUT: u32 = 8;
+/// A running cluster is laid out in every second frame. If that frame has other work, it waits for up to this many.
+const MAX_RUNNING_FRAMES_PER_LAYOUT: u32 = 4;
 
 impl Store {
     /// Chooses the layout of this frame. A renewal is postponed while the frame `is_copying` a snapshot, because both
@@ -24,6 +26,17 @@ impl Store {
         };
         self.layout_age.set(if layout == Layout::Kept { age } else { 0 });
         layout
+    }
+
+    /// Chooses the layout of a running cluster's frame. The frames in between have time for renders and saves.
+    pub(super) fn choose_running_layout(&self, is_busy: bool) -> Layout {
+        let age = self.layout_age.get() + 1;
+        let is_due = age >= if is_busy { MAX_RUNNING_FRAMES_PER_LAYOUT } else { 2 };
+        self.layout_age.set(if is_due { 0 } else { age });
+        if is_due {
+            self.is_save_deferred.set(true);
+        }
+        if is_due { Layout::Exact } else { Layout::Kept }
     }
 
     /// Draws the scenes without advancing them.

@@ -180,6 +180,9 @@ impl Scout {
         if urgency > Some(Urgency::Traffic) {
             self.classifier.view = outline(self.replay.sim(), self.classifier.subject);
         }
+        if hop.as_ref().is_some_and(|hop| !is_drawn(self.classifier.subject, hop)) {
+            return Some(Sighting { hop: None, is_change: false });
+        }
         Some(Sighting { hop, is_change: urgency == Some(Urgency::Change) })
     }
 
@@ -274,6 +277,18 @@ impl Scout {
             signs.retain(|sign| sign.meaning != Meaning::Other);
         }
         signs
+    }
+}
+
+/// Whether a scene can draw a message. What it does not draw must cost no time.
+fn is_drawn(subject: Subject, hop: &Hop) -> bool {
+    let is_of_control_plane =
+        |node: NodeId| matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper);
+    let has_control_plane = is_of_control_plane(hop.message.from) || is_of_control_plane(hop.to);
+    match subject {
+        Subject::Log(_) | Subject::Logs | Subject::Group(_) => !has_control_plane,
+        Subject::Metadata => !hop.message.is(Api::RequestVote) && !hop.message.is(Api::AppendEntries),
+        _ => true,
     }
 }
 

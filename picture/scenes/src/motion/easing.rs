@@ -4,8 +4,8 @@
 
 use super::crowning::{self, Crowning};
 use super::transit::TRANSIT_KEY;
-use crate::geometry::Point;
-use crate::parts::countdown;
+use crate::geometry::{Point, Rect};
+use crate::parts::{self, countdown};
 use crate::picture::blend::MOVE;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Layer, Picture, Shape};
@@ -16,6 +16,9 @@ const CHANGE_MS: f64 = 480.0;
 const FADE_IN_MS: f64 = 240.0;
 const FADE_OUT_MS: f64 = 140.0;
 const CROWN_MS: f64 = 900.0;
+/// How long a truncated record falls, in milliseconds, and how far, as a part of its height.
+const FALL_MS: f64 = 800.0;
+const FALL: f64 = 0.9;
 /// A shorter distance between two frames is ordinary motion.
 const MIN_JUMP: f64 = 3.0;
 
@@ -42,7 +45,9 @@ impl Easing {
     /// The picture to show for the next exact frame, at `wall` milliseconds on any clock.
     pub fn follow(&mut self, exact: Picture, wall: f64) -> Picture {
         self.changes.retain(|_, change| wall - change.began < CHANGE_MS);
-        self.leaving.retain(|(_, began)| wall - began < FADE_OUT_MS);
+        self.leaving.retain(|(item, began)| {
+            wall - began < if diverged_area(item).is_some() { FALL_MS } else { FADE_OUT_MS }
+        });
         self.crownings.retain(|(_, began)| wall - began < CROWN_MS);
         if let Some(last) = self.last.take().filter(|last| last.width == exact.width) {
             self.find_changes(last, &exact, wall);
@@ -64,10 +69,7 @@ impl Easing {
                 None => item.opacity *= within(wall - began, (FADE_OUT_MS, FADE_OUT_MS + FADE_IN_MS)),
             }
         }
-        let leaving = self.leaving.iter();
-        picture
-            .items
-            .extend(leaving.map(|(item, began)| item.clone().faded(1.0 - (wall - began) / FADE_OUT_MS)));
+        picture.items.extend(self.leaving.iter().map(|(item, began)| leave(item, wall - began)));
         for (crowning, began) in &self.crownings {
             crowning.apply(&mut picture, ((wall - began) / CROWN_MS).max(f64::EPSILON), false);
         }
@@ -122,6 +124,23 @@ impl Easing {
         };
         self.changes.insert(old.key.clone(), Change { from: Some(from), began: wall });
     }
+}
+
+/// An item that has been gone for this many milliseconds. A truncated record drops out of its log, as it does in a beat.
+fn leave(item: &Item, age: f64) -> Item {
+    let Some(area) = diverged_area(item) else { return item.clone().faded(1.0 - age / FADE_OUT_MS) };
+    let time = age / FALL_MS;
+    let shift = item.shift.by(0.0, FALL * area.h * time * time);
+    Item { shift, ..item.clone() }.faded(1.0 - within(time, (0.6, 1.0)))
+}
+
+/// The area of a record that is marked as diverged.
+fn diverged_area(item: &Item) -> Option<Rect> {
+    let edge = item
+        .shapes
+        .iter()
+        .find(|shape| item.layer == Layer::Record && shape.stroke == parts::DIVERGED_EDGE)?;
+    if let Form::Box(area, _) = edge.form { Some(area) } else { None }
 }
 
 /// An item with the current words of its successor, so that no number is out of date while it moves.

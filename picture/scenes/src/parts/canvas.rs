@@ -212,6 +212,8 @@ pub(crate) struct CanvasOf<S> {
     pub(crate) record_labels: Vec<(CellView, bool, String)>,
     /// Whether records have room only for their offsets.
     pub(crate) has_small_records: bool,
+    /// Whether a workload writes records, among which a typed one must stand out.
+    pub(crate) has_workload: bool,
     /// Whether the run starts from a drawing.
     pub(crate) is_drawn: bool,
     /// The colours of epochs.
@@ -254,6 +256,7 @@ impl<S> CanvasOf<S> {
             by_key: self.by_key,
             record_labels: Vec::new(),
             has_small_records: self.has_small_records,
+            has_workload: self.has_workload,
             is_drawn: self.is_drawn,
             palette: self.palette,
             rings: self.rings,
@@ -320,6 +323,8 @@ impl<'a> Canvas<'a> {
             by_key: false,
             record_labels: Vec::new(),
             has_small_records: false,
+            has_workload: scene.view.producers.iter().any(|it| it.interval.0 > 0)
+                && scene.stage.viewer.replies.is_empty(),
             is_drawn: scene.is_drawn,
             palette: scene.palette(),
             rings: Vec::new(),

@@ -179,6 +179,9 @@ const MAX_ROUNDNESS: f64 = 0.22;
 const CORNER_SHARE: f64 = 0.04;
 const MAX_CORNER_SCALE: f64 = 1.6;
 
+/// The edge of a record that the leader's log does not have.
+pub(crate) const DIVERGED_EDGE: (Paint, f64) = (Paint::Bad, stroke::THICK);
+
 /// One record. It always has the same number of shapes, so that it can turn from hatched to solid.
 pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
     let key = cell.record.map(|record| record.key).unwrap_or_default();
@@ -187,7 +190,7 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
     let [_, hatch, edge] = record_body(area, colour, look.committed || cell.removed);
     let (fill, ink, edge) = match (cell.marker, cell.transaction) {
         _ if cell.removed => (Paint::None, Paint::Quiet, edge.edged(Paint::Faint, stroke::MEDIUM).dotted()),
-        _ if look.diverged => (colour, Paint::Ink, edge.edged(Paint::Bad, stroke::THICK)),
+        _ if look.diverged => (colour, Paint::Ink, Shape { stroke: DIVERGED_EDGE, ..edge }),
         (Some(_), _) if !look.committed => (colour, Paint::Ink, edge),
         (Some(TransactionFate::Committed), _) => (Paint::Ok, Paint::Panel, edge),
         (Some(_), _) => (Paint::Bad, Paint::Panel, edge),
@@ -201,6 +204,9 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         _ if look.offline && !canvas.is_drawn => {
             let outline = if look.committed { Paint::None } else { Paint::Faint };
             (Paint::Line, Paint::Ink, edge.edged(outline, stroke::THIN))
+        }
+        _ if canvas.has_workload && cell.record.is_some_and(|record| !record.payload.is_empty()) => {
+            (colour, Paint::Ink, edge.edged(Paint::Producer, stroke::THICK))
         }
         _ => (colour, Paint::Ink, edge),
     };

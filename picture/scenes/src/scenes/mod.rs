@@ -26,7 +26,7 @@ use kraftscope_core::beats::{Beat, Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
 
-/// The layout of a frame of a wait, without its clock and its messages. A large cluster takes milliseconds to lay out,
+/// The layout of a frame of a wait or of a running cluster, without its clock and its messages. It takes milliseconds,
 /// so the page uses one for several frames.
 #[derive(Clone, Debug)]
 pub struct Backdrop(CanvasOf<()>);
@@ -46,8 +46,24 @@ impl Stage<'_> {
 
     /// The exact picture of a moment while the clock runs, or has been paused. [`Easing`](crate::Easing) joins such frames.
     pub fn running(&self, snapshot: &Snapshot, time: Time, transits: &[Transit]) -> Picture {
+        self.running_over(self.running_backdrop(snapshot, time), snapshot, time, transits)
+    }
+
+    /// The layout of that picture.
+    pub fn running_backdrop(&self, snapshot: &Snapshot, time: Time) -> Backdrop {
+        Backdrop(self.lay_out_at_rest(None, snapshot, time).with_stage(()))
+    }
+
+    /// Like [`Self::running`], with the layout of a frame just before.
+    pub fn running_over(
+        &self,
+        backdrop: Backdrop,
+        snapshot: &Snapshot,
+        time: Time,
+        transits: &[Transit],
+    ) -> Picture {
         let view = &*snapshot.view;
-        let mut canvas = self.lay_out_at_rest(None, snapshot, time);
+        let mut canvas = backdrop.0.with_stage(self);
         countdown::draw(&mut canvas, snapshot.overdue(time), time);
         transit::draw(&mut canvas, view, transits, |canvas, pulse| match self.subject {
             Subject::Cluster if canvas.partition.is_none() => cluster::traffic::routes(canvas, view, pulse),

@@ -71,13 +71,8 @@ pub(super) type NoticeArgs = Vec<(&'static str, String)>;
 
 impl Model {
     pub fn on_act(&mut self, msg: ActMsg) -> Vec<Effect> {
-        let is_first_screen = self.welcome;
-        let past = self.session.past();
         self.apply(msg);
         self.report_dropped_branch();
-        if is_first_screen && self.session.past() != past {
-            experiment::end_steady_writes(self);
-        }
         vec![Effect::Save]
     }
 

@@ -7,7 +7,6 @@ use super::saved::{SavedActivity, SavedStage};
 use super::{Context, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
-use crate::run::sending::STEADY_INTERVAL;
 use crate::run::session::has_actions;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::time::Span;
@@ -70,19 +69,15 @@ impl Activity for Home {
     }
 }
 
-/// A new visitor's cluster: the first screen's, with a record every two seconds.
+/// A new visitor's cluster, which is the first screen's.
 pub fn sandbox_genesis() -> Genesis {
-    with_interval(STEADY_INTERVAL)
+    welcome::genesis()
 }
 
 /// The same with a producer that sends only what it is told to.
 pub fn idle_genesis() -> Genesis {
-    with_interval(Span::ZERO)
-}
-
-fn with_interval(interval: Span) -> Genesis {
     let mut genesis = welcome::genesis();
-    genesis.producers.iter_mut().for_each(|producer| producer.interval = interval);
+    genesis.producers.iter_mut().for_each(|producer| producer.interval = Span::ZERO);
     genesis
 }
 

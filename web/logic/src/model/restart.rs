@@ -3,6 +3,7 @@
 //! The new run keeps what the user has set in the picture, so that a menu entry changes only what it names.
 
 use super::{ActMsg, Context, Model, Notice};
+use crate::run::sending;
 use crate::run::sending::is_send;
 use crate::run::session::{COMMIT_SPAN, Session};
 use kraftscope_core::account::notes_after;
@@ -53,10 +54,7 @@ impl Model {
             }
             Restart::Partitions(topic, count) => {
                 genesis.topics.iter_mut().find(|spec| spec.name == topic)?.partitions = count;
-                // Without keys, steady traffic would stay in one partition for a whole batch.
-                for producer in genesis.producers.iter_mut().filter(|it| it.interval.0 > 0 && it.keys == 0) {
-                    producer.keys = 2 * u32::from(count);
-                }
+                sending::spread_workload(&mut genesis);
                 let scene =
                     if let Subject::Group(_) = self.subject() { self.subject() } else { Subject::Logs };
                 let args = vec![("topic", topic.to_string()), ("n", count.to_string())];

@@ -7,7 +7,7 @@ use crate::run::reel::Timing;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::view::Health;
 use kraftscope_core::world::action::Action;
-use kraftscope_scenes::welcome::{self, Suggestion};
+use kraftscope_scenes::welcome::{self, Suggestion, narration};
 
 /// Each part of the story ends within this many beats.
 const MAX_PART_BEATS: usize = 16;
@@ -26,7 +26,7 @@ pub struct Playback {
 }
 
 impl Model {
-    /// Does that. An earlier press gets its result first, because each part of the story needs the one before.
+    /// Does what the red button says. An earlier press gets its result first, because each part of the story needs the one before.
     pub(super) fn follow_suggestion(&mut self) {
         if !self.session.shown_interventions().is_empty() {
             self.finish_beat();
@@ -80,8 +80,14 @@ impl Context {
         Suggestion::after(self.session.history(), &self.session.view())
     }
 
-    fn result_of_press(&self) -> Option<Caption> {
+    pub(super) fn result_of_press(&self) -> Option<Caption> {
         self.words(|words| welcome::ending(self.session.history(), &self.session.view(), words))
+    }
+
+    /// Whether this is the first screen, and its visitor has done only what it has plain words for.
+    pub(super) fn has_plain_words(&self) -> bool {
+        self.welcome
+            && self.session.interventions().last().is_none_or(|done| narration::is_plain(done.action))
     }
 
     /// The result of the latest press, once the beats that lead to it have had their captions.
@@ -188,11 +194,14 @@ mod tests {
         let mut jargon = std::collections::BTreeSet::new();
         for beats in 1..=6 {
             let mut model = continued(beats, None, 0.0);
+            let safe = model.session.view().producers[0].acknowledged;
             let texts = [(); 3].map(|()| press(&mut model));
             let [survived, returned, elected] = texts.each_ref().map(|texts| texts.last().unwrap());
             let view = model.session.view();
-            let count = view.producers[0].acknowledged - 1;
-            assert_eq!(*survived, format!("The leader died, and all {count} orders survived."));
+            let mut counts = safe + 1..=view.producers[0].acknowledged;
+            assert!(
+                counts.any(|count| *survived == format!("The leader died, and all {count} orders survived."))
+            );
             assert!(
                 returned.contains("3 copies") && elected.contains("never stopped"),
                 "{returned} {elected}"

@@ -1,13 +1,25 @@
 //! The single records that the user or the page sends.
 
+use kraftscope_core::client::Spread;
 use kraftscope_core::id::Text;
 use kraftscope_core::node::Command;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, PartitionView, ProducerView};
 use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
-/// The interval of a new sandbox and of *Keep sending*. Each write is over before the next begins.
-pub const STEADY_INTERVAL: Span = Span::secs(2);
+/// Steady traffic reaches every partition of a topic with at most this many.
+const MAX_SPREAD_PARTITIONS: u16 = 12;
+
+/// Makes each steady producer without keys write to all partitions at once, if there are several and all can be
+/// watched. Otherwise, it would stay in one partition for a whole batch.
+pub(crate) fn spread_workload(genesis: &mut Genesis) {
+    let most = genesis.topics.iter().map(|topic| topic.partitions).max().unwrap_or_default();
+    for producer in genesis.producers.iter_mut().filter(|it| it.keys == 0 && it.interval > Span::ZERO) {
+        let is_spread = (2..=MAX_SPREAD_PARTITIONS).contains(&most) && producer.transactional.is_none();
+        producer.spread = if is_spread { Spread::All } else { Spread::One };
+    }
+}
 
 /// Whether an action passes records to a producer.
 pub const fn is_send(action: Action) -> bool {

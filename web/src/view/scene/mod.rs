@@ -8,6 +8,7 @@ mod backdrop;
 mod description;
 mod projector;
 mod props;
+mod running;
 pub mod viewport;
 
 pub(crate) use props::SceneProps;

@@ -73,6 +73,14 @@ impl Story {
         self.0.as_ref().map(|trackers| trackers.replay.event()).unwrap_or_default()
     }
 
+    /// Catches up with this event, if it has begun and is just behind. That spreads the work of the next passage.
+    pub fn follow(&mut self, history: &History, event: StepId) {
+        let is_near = |it: &&mut Trackers| event.0.saturating_sub(it.replay.event().0) <= LEAD_IN_EVENTS;
+        if let Some(trackers) = self.0.as_mut().filter(is_near) {
+            trackers.advance(history, event);
+        }
+    }
+
     /// The passage after `from` and up to `to`, which may be beyond the end of the run. It is empty before the first
     /// action. Asking for passages in order replays each event once.
     pub fn passage(&mut self, history: &History, from: Position, to: Position) -> Passage {

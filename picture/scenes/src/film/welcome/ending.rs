@@ -5,13 +5,16 @@ use kraftscope_core::history::{History, Intervention, NoteLog};
 use kraftscope_core::id::NodeKind;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::Count;
+use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health};
 use kraftscope_core::world::action::Action;
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
 
 /// A press has had its result after this many notes, if it has one at all.
-const MAX_NOTES: usize = 400;
+const MAX_NOTES: usize = 2000;
+/// A write that nothing delays is acknowledged within this time.
+const WRITE_SPAN: Span = Span::millis(100);
 
 /// The latest crash, or start of a broker, up to the cursor.
 pub(super) fn last_press(history: &History) -> Option<&Intervention> {
@@ -29,26 +32,28 @@ pub fn ending(history: &History, view: &ClusterView, words: &Words<'_>) -> Optio
     let press = last_press(history)?;
     let row = subject().partitions(view).next()?;
     let producer = view.producers.first().filter(|it| it.health == Health::Up)?;
-    let is_waiting = producer.queued > 0 || !producer.in_flight.is_empty();
-    if is_waiting || producer.failed > 0 || Count::Lost.of(history.sim()) != Some(0) {
+    if producer.failed > 0 || Count::Lost.of(history.sim()) != Some(0) {
         return None;
     }
     let since = history.first_note(press.event)..history.first_note(history.event().next());
-    let first = |is_wanted: fn(&NoteLog) -> bool| {
-        history.notes(since.clone()).take(MAX_NOTES).find(|it| is_wanted(it))
-    };
+    let notes = || history.notes(since.clone()).take(MAX_NOTES);
+    let first = |is_wanted: fn(&NoteLog) -> bool| notes().find(|it| is_wanted(it));
     let (key, node, count, end) = match press.action {
         Action::Start(broker) if row.isr.len() == row.replicas.len() => {
-            ("return", broker, row.isr.len(), press.time)
+            ("return", broker, row.isr.len() as u64, press.time)
         }
         Action::Crash(node, _) if node.kind() == NodeKind::Broker => {
             let takeover = first(|log| matches!(log.note, Note::BecameLeader { .. }))?;
-            ("failover", takeover.node?, producer.acknowledged, takeover.time)
+            let orders = notes().filter(|log| log.time > takeover.time).find_map(|log| match log.note {
+                Note::ProduceAcknowledged { base, count, .. } => Some(base.0 + u64::from(count)),
+                _ => None,
+            })?;
+            ("failover", takeover.node?, orders, takeover.time)
         }
         Action::Crash(..) => {
             let takeover = first(|log| matches!(log.note, Note::ControllerActivated { .. }))?;
             first(|log| matches!(log.note, Note::ProduceAcknowledged { .. }))
-                .filter(|it| it.time < takeover.time)?;
+                .filter(|it| it.time < press.time + producer.interval + WRITE_SPAN)?;
             ("election", takeover.node?, 0, takeover.time)
         }
         _ => return None,

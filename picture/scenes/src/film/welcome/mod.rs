@@ -1,9 +1,10 @@
 //! The run of the page's first screen.
 //!
 //! The build draws its first beats as [keyframes](crate::keyframes), which move while the simulator downloads. The page
-//! then plays the same run, so it can continue where the keyframes are.
+//! then plays the same run, so it can finish the beat that the keyframes have begun, and run continuously from there.
 
 mod ending;
+pub mod narration;
 
 pub use ending::ending;
 
@@ -12,8 +13,8 @@ use crate::state::stage::PLAIN;
 use crate::{Snapshot, Stage};
 use kraftscope_core::beats::{Beat, Finder, Kind, Position, Progress, Search, Stretch, Subject};
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE};
-use kraftscope_core::id::{NodeId, Text, TopicId, TopicPartition};
-use kraftscope_core::node::{Command, Loss};
+use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::node::Loss;
 use kraftscope_core::scenario::Condition;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health};
@@ -29,6 +30,8 @@ pub const HIDDEN: [Sign; 7] = PLAIN;
 pub const OPENING: &str = "acked >= 12";
 /// The first screen opens earlier, so that its records can be counted at a glance.
 pub const FIRST_OPENING: &str = "acked >= 3 and consumed >= 3";
+/// The interval of the first screen, a new sandbox and *Keep sending*. Each write is over before the next begins.
+pub const STEADY_INTERVAL: Span = Span::secs(2);
 /// The number of beats that are recorded without a crash. They last about twice as long as the download at 1.6 Mbit/s.
 const RECORDED_BEATS: usize = 6;
 /// The most beats that are recorded from a crash on. A failover ends earlier.
@@ -42,6 +45,7 @@ pub fn genesis() -> Genesis {
     for producer in &mut genesis.producers {
         producer.topics.truncate(1);
         producer.keys = 0;
+        producer.interval = STEADY_INTERVAL;
     }
     genesis.consumers.iter_mut().for_each(|consumer| consumer.topics.truncate(1));
     genesis
@@ -50,19 +54,6 @@ pub fn genesis() -> Genesis {
 /// The scene of that partition.
 pub fn subject() -> Subject {
     Subject::Partition(TopicPartition::default())
-}
-
-/// What follows a visitor's fault: the steady writes end, and one record shows the fault's effect, unless one is on
-/// its way already.
-pub fn after_fault(view: &ClusterView) -> Vec<Action> {
-    let Some(producer) = view.producers.iter().find(|it| it.health == Health::Up) else { return Vec::new() };
-    let stop = (producer.interval > Span::ZERO).then_some(Command::SetRate { interval: Span::ZERO });
-    let send = Command::Send { topic: TopicId::default(), partition: None, key: Text::EMPTY, count: 1 };
-    let is_idle = producer.queued == 0 && producer.in_flight.is_empty();
-    stop.into_iter()
-        .chain(is_idle.then_some(send))
-        .map(|command| Action::Call(producer.id, command))
-        .collect()
 }
 
 /// What the first screen invites the visitor to do.
@@ -148,7 +139,7 @@ impl Recording {
         let mut recording = Recording { beats: Vec::new(), failovers: Vec::new(), genesis: genesis(), names };
         let mut position = Position::of(&history);
         for _ in 0..RECORDED_BEATS {
-            let footage = next_beat(&mut history, position)?;
+            let footage = next_beat(&mut history, position, true)?;
             position = footage.beat.to;
             recording.failovers.push(failover(history.clone(), &footage)?);
             recording.beats.push(footage);
@@ -171,24 +162,21 @@ fn failover(mut history: History, previous: &Footage) -> Result<Vec<Footage>, St
     let stretch = Stretch { until: Some(Position::of(&history)), workload: false };
     let crash = find(Search::new(before, history.now(), subject(), stretch), &history)?;
     let mut beats = vec![Footage::of(&mut history, crash, snapshot)];
-    for action in after_fault(&history.sim().view(0)) {
-        history.act(history.now(), action).map_err(|error| error.to_string())?;
-    }
     let position = Position::of(&history);
-    beats.push(next_beat(&mut history, position)?);
+    beats.push(next_beat(&mut history, position, false)?);
     while let Some(last) = beats.last()
         && last.beat.kind != Kind::Leader
         && beats.len() < MAX_FAILOVER_BEATS
     {
         let position = last.beat.to;
-        beats.push(next_beat(&mut history, position)?);
+        beats.push(next_beat(&mut history, position, false)?);
     }
     Ok(beats)
 }
 
-/// Plays the beat that starts at the cursor, which is at `position`.
-fn next_beat(history: &mut History, position: Position) -> Result<Footage, String> {
-    let stretch = Stretch { until: None, workload: true };
+/// Plays the beat that starts at the cursor, which is at `position`. With `workload`, steady traffic has beats.
+fn next_beat(history: &mut History, position: Position, workload: bool) -> Result<Footage, String> {
+    let stretch = Stretch { until: None, workload };
     let beat = find(
         Finder::new(subject()).without_attempts().search(history.sim().clone(), position.time, stretch),
         history,

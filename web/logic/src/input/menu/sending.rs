@@ -3,13 +3,14 @@
 use super::{Item, clients, item, page, task};
 use crate::model::{Model, Overlay, PageMsg};
 use crate::run::select::Selection;
-use crate::run::sending::{STEADY_INTERVAL, record};
+use crate::run::sending::record;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, Text};
 use kraftscope_core::node::Command;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, PartitionView};
 use kraftscope_core::world::action::Action;
+use kraftscope_scenes::welcome::STEADY_INTERVAL;
 
 /// In a topic with three partitions, each of these keys has its own, and its own colour.
 const KEYS: [&str; 3] = ["bob", "cy", "eve"];

@@ -42,13 +42,17 @@ impl Model {
         }
     }
 
-    /// A script is narrated without its workload. A live cluster has no known future.
+    /// A script and the first screen's presses are narrated without their workload. A live cluster has no known future.
     pub fn stretch(&self) -> Stretch {
         let end = self.playback.end().or(self.session.is_fed().then(|| self.session.end()));
         let is_script = self.playback.end().is_some() && self.followed.is_none();
+        let is_pressed = self.welcome && !self.is_untouched_welcome();
         Stretch {
             until: end.map(|event| self.position_of(event)),
-            workload: !is_script && !self.is_catching_up() && !experiment::folds_workload(self),
+            workload: !is_script
+                && !is_pressed
+                && !self.is_catching_up()
+                && !experiment::folds_workload(self),
         }
     }
 

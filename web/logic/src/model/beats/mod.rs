@@ -179,7 +179,6 @@ impl Model {
             return Next::Started;
         }
         if self.welcome && !self.reel.is_searching() {
-            experiment::skip_follow_up(self);
             self.restart_controller();
         }
         self.find_key_records();

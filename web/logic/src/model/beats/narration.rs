@@ -41,7 +41,7 @@ impl Model {
                 return None;
             }
             if self.welcome {
-                return self.welcome_ending();
+                return self.welcome_ending().or_else(|| self.paused_welcome_caption());
             }
             let shot = self.reel.shot()?;
             self.pending_caption(shot).or_else(|| self.routine_caption(&shot.beat))

@@ -3,7 +3,6 @@
 //! It is added to the run's future at once, so the run's text has it and every copy of the run plays it. Another action
 //! before it does not fork the run: the follow-up is withdrawn, and a fault is planned again for its new moment.
 
-use super::Driver;
 use super::prompt::wire_prompt;
 use crate::model::Model;
 use crate::model::clients::TimedFault;
@@ -12,7 +11,6 @@ use kraftscope_core::beats::Position;
 use kraftscope_core::history::Intervention;
 use kraftscope_core::id::{StepId, TopicPartition};
 use kraftscope_core::world::action::Action;
-use kraftscope_scenes::welcome;
 use serde::{Deserialize, Serialize};
 
 /// The part of the run's future that follows up the latest action.
@@ -50,14 +48,6 @@ pub(super) fn missing_record(model: &Model, partition: TopicPartition) -> Option
     }
     let row = view.partitions.iter().find(|row| row.partition == partition)?;
     Some(sending::record(sending::producer(&view)?, row))
-}
-
-/// Ends the first screen's steady writes with one last record, if its visitor has just broken something.
-pub(in crate::model) fn end_steady_writes(model: &mut Model) {
-    let is_fault = model.session.log().is_some_and(|log| log.action.is_fault());
-    if is_fault && model.experiment.driver == Driver::User {
-        follow_at_once(model, welcome::after_fault(&model.session.view()));
-    }
 }
 
 /// Adds a fault to the run at its next moment, and then its sequel. Returns whether that moment will come.
@@ -118,13 +108,6 @@ pub(super) fn has_follow_up(model: &Model) -> bool {
             && it.end == model.session.end()
             && last == Some(it.end)
     })
-}
-
-/// The first screen has no beat for the end of its steady writes, and goes straight on to the failover.
-pub(in crate::model) fn skip_follow_up(model: &mut Model) {
-    if has_follow_up(model) && model.session.end_time() <= model.position().time {
-        model.context.stage.session.seek(model.context.stage.session.end());
-    }
 }
 
 /// Adds these actions to the user's last one, at the same instant.

@@ -1,21 +1,20 @@
-//! Continuous playback: when it applies, what it does in each frame, and what its caption says.
+//! Continuous playback: when it applies, and what it does in each frame.
 
 #[cfg(test)]
 mod tests;
+mod ticket;
 
-use super::beats::plain;
+pub use ticket::Ticket;
+
 use super::experiment::{self, Scope};
 use super::{Model, Notice, TimeMsg};
-use crate::i18n::caption::{self, Caption, Phrase};
-use crate::i18n::{Lang, story};
 use crate::run::flow::ticker::Entry;
 use crate::run::flow::{self, Flow};
 use crate::run::player::Pace;
 use crate::run::reel::Reel;
 use crate::run::sending;
-use kraftscope_core::beats::{Position, Subject};
+use kraftscope_core::beats::Position;
 use kraftscope_core::id::StepId;
-use kraftscope_core::view::Health;
 use kraftscope_scenes::Transit;
 use std::rc::Rc;
 
@@ -24,19 +23,10 @@ const TELLING_MS: f64 = 300.0;
 /// The page around the picture is drawn after this many milliseconds, and sooner while it shows the cluster's details.
 const DRAWING_MS: f64 = 2000.0;
 const DETAILED_DRAWING_MS: f64 = 250.0;
+/// The caption has room for this many turning points, except on the first screen, which shows one at a time.
+const CAPTION_ROOM: usize = 3;
 /// A run that nobody attends to pauses after this many milliseconds.
 const UNATTENDED_MS: f64 = 600_000.0;
-
-/// The caption of a running cluster.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Ticket {
-    /// The turning points before the latest one, while they are still being read.
-    pub earlier: Vec<String>,
-    /// The latest turning point, or else what is going on.
-    pub caption: Caption,
-    /// Whether `caption` is a turning point.
-    pub is_news: bool,
-}
 
 impl Model {
     /// Whether *Play* would run the cluster continuously. Lessons, challenges and classes play beat by beat.
@@ -46,8 +36,10 @@ impl Model {
             Pace::Beats(_) => false,
             Pace::Constant(_) => return false,
         };
-        let is_free = self.activity.scope() == Some(Scope::Free)
-            && !self.welcome
+        // The first screen finishes the beat that its keyframes have begun.
+        let is_open =
+            if self.welcome { !self.reel.is_moving() } else { self.activity.scope() == Some(Scope::Free) };
+        let is_free = is_open
             && self.playback.end().is_none()
             && self.followed.is_none()
             && self.presentation.plan.is_none();
@@ -116,16 +108,22 @@ impl Model {
         self.context.stage.reel.clear(&mut self.context.stage.playback);
         let known = self.flow.take().filter(|flow| flow.continues_at(position));
         let mut has_news = known.is_none();
-        let mut flow = known.unwrap_or_else(|| Box::new(Flow::new(&self.session, self.subject(), position)));
+        let room = if self.welcome { 1 } else { CAPTION_ROOM };
+        let mut flow =
+            known.unwrap_or_else(|| Box::new(Flow::new(&self.session, self.subject(), position, room)));
         let limit = flow.look_ahead(&self.session, self.subject(), go_on);
         let is_unsettled = experiment::awaits_result(self);
         if !self.is_pointing_at_message && !experiment::has_menu(self) {
             flow.clock.advance(wall * self.player.pace.factor(), limit, is_unsettled);
             has_news |= self.roll_to_clock(&mut flow);
         }
+        self.session.follow_story();
         flow.untold_ms += wall;
         if flow.untold_ms >= TELLING_MS || self.has_untold_actions(&flow) {
             has_news |= self.tell_turning_points(&mut flow);
+            if self.welcome {
+                has_news |= self.follow_welcome(&mut flow);
+            }
         }
         has_news |= flow.ticker.advance(wall, is_unsettled && flow.standing.stops.is_empty());
         flow.undrawn_ms += wall;
@@ -166,6 +164,13 @@ impl Model {
         rest.is_some()
     }
 
+    /// Keeps the first screen's story going. Returns whether its line between turning points has changed.
+    fn follow_welcome(&mut self, flow: &mut Flow) -> bool {
+        self.restart_controller();
+        let line = self.steady_caption(Some(flow)).sentence();
+        std::mem::replace(&mut flow.steady_line, line) != flow.steady_line
+    }
+
     fn has_untold_actions(&self, flow: &Flow) -> bool {
         let mut latest = self.session.interventions().iter().rev().map(|done| done.event);
         latest.find(|event| *event <= self.session.event()).is_some_and(|event| event > flow.told.event)
@@ -186,11 +191,8 @@ impl Model {
             entries.push(Entry::Actions(moment[0].time, moment.iter().map(|done| done.action).collect()));
         }
         let passage = self.session.passage_between([since, now]).map(Rc::unwrap_or_clone).unwrap_or_default();
-        if !passage.points.is_empty()
-            && self.words(|words| !story::news(words, self.subject(), &passage).is_empty())
-        {
-            entries.push(Entry::Points(passage.clone()));
-        }
+        entries.extend((!passage.points.is_empty()).then(|| Entry::Points(passage.clone())));
+        entries.retain(|entry| self.entry_caption(entry).is_some());
         let has_news = !entries.is_empty();
         if has_news {
             flow.clock.linger();
@@ -198,66 +200,5 @@ impl Model {
         entries.into_iter().for_each(|entry| flow.ticker.add(entry));
         flow.standing = passage;
         has_news
-    }
-
-    /// The caption, while the cluster runs continuously.
-    pub fn ticket(&self) -> Option<Ticket> {
-        if !self.flows() {
-            return None;
-        }
-        let flow = self.running_flow();
-        let entries = flow.into_iter().flat_map(|flow| flow.ticker.entries());
-        let mut captions = Vec::from_iter(entries.filter_map(|entry| self.entry_caption(entry)));
-        let latest = captions.pop();
-        Some(Ticket {
-            earlier: captions.iter().map(Caption::sentence).collect(),
-            is_news: latest.is_some(),
-            caption: latest.unwrap_or_else(|| self.steady_caption(flow)),
-        })
-    }
-
-    fn entry_caption(&self, entry: &Entry) -> Option<Caption> {
-        match entry {
-            Entry::Actions(time, actions) => Some(plain(self.action_sentence(*time, actions), String::new())),
-            Entry::Points(passage) => {
-                self.joined(self.words(|words| story::news(words, self.subject(), passage)))
-            }
-            Entry::Result(_, lang, report) => {
-                (*lang == self.lang).then(|| experiment::result_caption(self, report))
-            }
-        }
-    }
-
-    /// What is going on while there is no news.
-    fn steady_caption(&self, flow: Option<&Flow>) -> Caption {
-        let obstacles =
-            flow.map(|flow| self.words(|words| story::obstacles(words, self.subject(), &flow.standing)));
-        obstacles.and_then(|sentences| self.joined(sentences)).unwrap_or_else(|| {
-            let view = self.session.view();
-            let servers =
-                view.brokers.iter().map(|it| it.health).chain(view.controllers.iter().map(|it| it.health));
-            let is_whole =
-                servers.chain(view.zookeepers.iter().map(|it| it.health)).all(|it| it == Health::Up);
-            let key = match self.subject() {
-                _ if experiment::awaits_result(self) => "moment.settling",
-                Subject::Quorum | Subject::Voters(_) | Subject::Metadata => "moment.routine",
-                _ if self.waits_for_record() => "moment.quiet",
-                _ if !sending::is_steady(&view) => "moment.routine",
-                _ if is_whole && view.links.is_empty() => "moment.running",
-                _ => "moment.running.impaired",
-            };
-            self.words(|words| caption::from_key(words, key, &[], &[]))
-        })
-    }
-
-    /// These sentences as one caption, if there are any.
-    fn joined(&self, sentences: Vec<Caption>) -> Option<Caption> {
-        sentences.into_iter().reduce(|mut all, next| {
-            if self.lang != Lang::Chinese {
-                all.phrases.push(Phrase { text: " ".to_owned(), strong: false, node: None });
-            }
-            all.phrases.extend(next.phrases);
-            all
-        })
     }
 }

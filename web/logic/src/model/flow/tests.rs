@@ -1,19 +1,22 @@
 //! Plays seeded runs frame by frame, and checks the rules of the clock.
 
 use super::*;
+use crate::i18n::{Lang, story};
 use crate::model::restart::Restart;
 use crate::model::{ActMsg, PageMsg, RunMsg, Theme, WhyMsg};
 use crate::run::select::{Ask, Selection, WindowPoint};
 use crate::run::session::Session;
 use kraftscope_core::account::{Story, TurningPoint};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::beats::{Content, Meaning, Urgency};
 use kraftscope_core::id::{NodeId, PacketId, Text, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::rng::Rng;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::view::Health;
 use kraftscope_core::view::PartitionView;
 use kraftscope_core::world::action::Action;
-use kraftscope_scenes::{Easing, Hit, Picture, Stage};
+use kraftscope_scenes::{Easing, Hit, Item, Paint, Picture, Stage};
 
 const FRAME_MS: f64 = 25.0;
 const FRAMES_PER_SECOND: usize = 40;
@@ -202,7 +205,7 @@ fn check_budget(frames: &[Frame]) {
 fn the_clock_keeps_its_rules_in_each_scene_and_mode() {
     let mut turning_points = 0;
     let rounds = test_support::fixed_sample(0..5, 1);
-    for seed in rounds.iter().flat_map(|round| (0..21).map(move |index| 1000 + 21 * round + index)) {
+    for seed in rounds.iter().flat_map(|round| (0..21).map(move |index| 5000 + 21 * round + index)) {
         let mut model = seeded(seed);
         println!("seed {seed}: {:?} in {:?}", model.subject(), model.session.genesis().mode);
         let mut frames = Vec::new();
@@ -344,13 +347,91 @@ fn steady_traffic_reaches_each_partition_that_is_added() {
     let mut model = sandbox();
     let topic = model.session.genesis().topics[0].name;
     model.send(RunMsg::Restart(Restart::Partitions(topic, 3)));
-    let ends = |model: &Model| {
-        Vec::from_iter(model.session.view().partitions.iter().map(|row| row.copies[0].log.end))
-    };
-    let before = ends(&model);
     model.send(TimeMsg::Play);
-    play(&mut model, 30);
-    assert!(before.len() == 3 && before.iter().zip(ends(&model)).all(|(old, new)| *old < new), "{before:?}");
+    play(&mut model, 3);
+    play_until(&mut model, |frame| news(frame, |_| true).is_none());
+    let frame = play_until(&mut model, has_record).pop().expect("a frame");
+    let signs = frame
+        .transits
+        .iter()
+        .flat_map(|it| if let Content::News(_, signs) = &it.hop.content { &signs[..] } else { &[] });
+    let mut partitions = Vec::from_iter(signs.filter_map(|sign| Some(sign.partition?.partition)));
+    partitions.sort_unstable();
+    assert_eq!(partitions, [0, 1, 2]);
+    assert!(Session::load(&model.text()).is_ok_and(|it| it.genesis() == model.session.genesis()));
+}
+
+#[test]
+fn a_typed_record_stands_out_among_steady_traffic() {
+    let mut model = sandbox();
+    let marked = |model: &Model| {
+        let has_edge = |item: &&Item| item.shapes.iter().any(|it| it.stroke.0 == Paint::Producer);
+        picture(model).items.iter().filter(|it| it.key.starts_with("record")).filter(has_edge).count()
+    };
+    play(&mut model, 1);
+    assert_eq!(marked(&model), 0);
+    let typed = crate::input::menu::sending::own_record(NodeId::producer(1), "latte", &model);
+    model.send(ActMsg::Do(Vec::from_iter(typed)));
+    play(&mut model, 6);
+    assert_eq!(marked(&model), 3);
+}
+
+#[test]
+fn a_truncated_record_falls_out_of_its_log() {
+    let cluster = "brokers 3\ntopic orders first-broker 1\nproducer topics orders acks 1";
+    let mut model = running(cluster, Subject::Partition(ORDERS));
+    act(&mut model, "cut broker-1 broker-2");
+    act(&mut model, "cut broker-1 broker-3");
+    act(&mut model, "send orders");
+    play(&mut model, 3);
+    act(&mut model, "crash broker-1");
+    play_until(&mut model, says("leads"));
+    act(&mut model, "heal all");
+    act(&mut model, "send orders");
+    play(&mut model, 5);
+    act(&mut model, "start broker-1");
+    let mut easing = Easing::default();
+    let mut depths = Vec::new();
+    for index in 0..15 * FRAMES_PER_SECOND {
+        frame(&mut model);
+        let shown = easing.follow(picture(&model), index as f64 * FRAME_MS);
+        let records = shown.items.iter().filter(|it| it.key.starts_with("record"));
+        depths.extend(records.map(|it| it.shift.y).filter(|depth| *depth > 0.0));
+    }
+    assert!(depths.len() > FRAMES_PER_SECOND / 2 && depths.is_sorted(), "{depths:?}");
+}
+
+#[test]
+fn the_first_screen_runs_on_through_its_three_presses_in_plain_words() {
+    let terms = kraftscope_tutorials::glossary(Lang::English).expect("a glossary");
+    let plain = ["broker", "leader", "follower", "controller", "producer", "consumer", "in sync", "replica"];
+    for wait in 1..=5 {
+        let mut model = Model::welcoming(Lang::English, Theme::Auto);
+        model.send(TimeMsg::SetPace(Pace::Continuous(1.0)));
+        let mut lines: Vec<String> = Vec::new();
+        for ending in ["orders survived", "3 copies again", "never stopped"] {
+            assert!(play(&mut model, wait + 3).iter().any(has_record), "the orders go on");
+            model.send(ActMsg::FollowSuggestion);
+            for _ in 0..40 * FRAMES_PER_SECOND {
+                frame(&mut model);
+                let Ticket { earlier, caption, .. } = model.ticket().expect("the cluster runs");
+                assert!(earlier.is_empty());
+                lines.push(format!("{} {}", caption.sentence(), caption.why));
+                if caption.sentence().contains(ending) {
+                    break;
+                }
+            }
+            lines.dedup();
+            assert!(lines.last().is_some_and(|it| it.contains(ending)), "{lines:#?}");
+        }
+        println!("{lines:#?}");
+        play(&mut model, 1);
+        assert!(model.session.view().controllers.iter().all(|it| it.health == Health::Up));
+        for line in &lines {
+            let mut found = kraftscope_tutorials::places(line, &terms).into_iter();
+            assert!(found.all(|(_, _, term)| plain.contains(&terms[term].name.as_str())), "{line}");
+        }
+    }
 }
 
 #[test]

@@ -314,7 +314,8 @@ impl Model {
         }
         self.panels = Panels { width: self.panels.width, ..view.panels };
         // Anything else waits for the user, who has not seen what happened during the reload.
-        if view.is_playing && view.welcome {
+        let is_untouched = self.has_continuous_pace() && self.session.shown_interventions().is_empty();
+        if view.is_playing && (view.welcome || is_untouched) {
             self.playback.play();
         }
     }

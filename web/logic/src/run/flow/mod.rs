@@ -8,10 +8,8 @@ use super::session::Session;
 use clock::Clock;
 use kraftscope_core::account::Passage;
 use kraftscope_core::beats::{Content, Hop, Position, Scout, Subject};
-use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::time::{Span, Time};
-use kraftscope_core::wire::Api;
 use kraftscope_scenes::Transit;
 use std::rc::Rc;
 use ticker::Ticker;
@@ -35,6 +33,8 @@ pub struct Flow {
     /// The position up to which turning points have been told, and what was stopped there.
     pub(crate) told: Position,
     pub(crate) standing: Passage,
+    /// The first screen's latest line between turning points.
+    pub(crate) steady_line: String,
     /// The milliseconds since turning points were last looked for, and since the page was last drawn.
     pub(crate) untold_ms: f64,
     pub(crate) undrawn_ms: f64,
@@ -43,17 +43,18 @@ pub struct Flow {
 }
 
 impl Flow {
-    /// Starts at the cursor, with the clock at this position.
-    pub(crate) fn new(session: &Session, subject: Subject, at: Position) -> Flow {
+    /// Starts at the cursor, with the clock at this position. The caption has `room` for that many entries.
+    pub(crate) fn new(session: &Session, subject: Subject, at: Position, room: usize) -> Flow {
         Flow {
             subject,
             past: session.past(),
             scout: Scout::new(session.history(), subject),
             is_over: false,
             clock: Clock::new(at.time),
-            ticker: Ticker::default(),
+            ticker: Ticker::new(room),
             told: at,
             standing: Passage::default(),
+            steady_line: String::new(),
             untold_ms: f64::INFINITY,
             undrawn_ms: 0.0,
             unattended_ms: 0.0,
@@ -96,27 +97,12 @@ impl Flow {
             self.is_over = true;
             return;
         };
-        if sighting.hop.as_ref().is_some_and(|hop| !is_drawn(self.subject, hop)) {
-            return;
-        }
         if sighting.is_change {
             self.clock.expect_change(self.scout.position().time);
         }
         if let Some(hop) = sighting.hop {
             self.clock.expect(hop);
         }
-    }
-}
-
-/// Whether a scene can draw a message. What it does not draw must cost no time.
-fn is_drawn(subject: Subject, hop: &Hop) -> bool {
-    let is_of_control_plane =
-        |node: NodeId| matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper);
-    let has_control_plane = is_of_control_plane(hop.message.from) || is_of_control_plane(hop.to);
-    match subject {
-        Subject::Log(_) | Subject::Logs | Subject::Group(_) => !has_control_plane,
-        Subject::Metadata => !hop.message.is(Api::RequestVote) && !hop.message.is(Api::AppendEntries),
-        _ => true,
     }
 }
 

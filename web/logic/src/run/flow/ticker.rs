@@ -12,8 +12,6 @@ use std::rc::Rc;
 /// How long a turning point stays, and how long a result stays, in milliseconds.
 const READING_MS: f64 = 4000.0;
 const RESULT_MS: f64 = 12_000.0;
-/// The caption has room for this many entries.
-const MAX_ENTRIES: usize = 3;
 
 /// Something to tell. It is worded when it is shown, because the language can change.
 #[derive(Clone, Debug)]
@@ -26,36 +24,45 @@ pub(crate) enum Entry {
     Result(Position, Lang, Rc<Report>),
 }
 
-/// The entries on the screen and those that wait for room, each with the milliseconds for which it has been shown.
-#[derive(Debug, Default)]
-pub(crate) struct Ticker(VecDeque<(Entry, f64)>);
+/// The entries on the screen and those that wait for room.
+#[derive(Debug)]
+pub(crate) struct Ticker {
+    /// Each has the milliseconds for which it has been shown.
+    entries: VecDeque<(Entry, f64)>,
+    /// The number of entries that the caption has room for.
+    room: usize,
+}
 
 impl Ticker {
+    pub(crate) const fn new(room: usize) -> Ticker {
+        Ticker { entries: VecDeque::new(), room }
+    }
+
     /// Turning points that wait for room share one entry, so that the caption does not fall far behind.
     pub(crate) fn add(&mut self, entry: Entry) {
-        let is_waiting = self.0.len() > MAX_ENTRIES;
-        match (self.0.back_mut(), entry) {
+        let is_waiting = self.entries.len() > self.room;
+        match (self.entries.back_mut(), entry) {
             (Some((Entry::Points(known), _)), Entry::Points(mut new)) if is_waiting => {
                 new.points.splice(..0, known.points.drain(..));
                 *known = new;
             }
-            (_, entry) => self.0.push_back((entry, 0.0)),
+            (_, entry) => self.entries.push_back((entry, 0.0)),
         }
     }
 
     /// Lets `wall` milliseconds pass. Returns whether an entry has gone. With `keeps_last`, the latest one stays.
     pub(crate) fn advance(&mut self, wall: f64, keeps_last: bool) -> bool {
-        self.0.iter_mut().take(MAX_ENTRIES).for_each(|(_, age)| *age += wall);
-        let is_last = self.0.len() == 1;
+        self.entries.iter_mut().take(self.room).for_each(|(_, age)| *age += wall);
+        let is_last = self.entries.len() == 1;
         let is_read = |(entry, age): &mut (Entry, f64)| match entry {
             Entry::Result(..) if is_last => *age >= RESULT_MS,
             _ => *age >= READING_MS && !(is_last && keeps_last),
         };
-        self.0.pop_front_if(is_read).is_some()
+        self.entries.pop_front_if(is_read).is_some()
     }
 
     /// The entries on the screen, oldest first.
     pub(crate) fn entries(&self) -> impl DoubleEndedIterator<Item = &Entry> {
-        self.0.iter().take(MAX_ENTRIES).map(|(entry, _)| entry)
+        self.entries.iter().take(self.room).map(|(entry, _)| entry)
     }
 }

@@ -29,6 +29,14 @@ impl Session {
         self.passage_between([beat.news_start(), beat.to])
     }
 
+    /// Examines the events up to the cursor, so that the next passage has little left to do.
+    pub(crate) fn follow_story(&self) {
+        let told = &mut *self.told.borrow_mut();
+        if told.past == self.past {
+            told.story.follow(&self.history, self.event());
+        }
+    }
+
     /// What the run has to tell between two positions.
     pub(crate) fn passage_between(&self, ends: [Position; 2]) -> Option<Rc<Passage>> {
         if !self.has_story() {

@@ -4,6 +4,7 @@
 
 use super::field::{Choice, Field, TopicField};
 use super::presets;
+use crate::run::sending;
 use kraftscope_core::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
 use kraftscope_core::config::{self, Acks, Warning};
 use kraftscope_core::id::Text;
@@ -228,7 +229,10 @@ impl Draft {
                 topic.name = new;
                 self.rename(old, new);
             }
-            TopicField::Partitions => topic.partitions = number(text)?,
+            TopicField::Partitions => {
+                topic.partitions = number(text)?;
+                sending::spread_workload(&mut self.next);
+            }
             TopicField::Replicas => topic.replicas = number(text)?,
             TopicField::MinIsr => topic.min_insync_replicas = Some(number(text)?),
         }
@@ -278,6 +282,7 @@ impl Draft {
                     let unique_id = Text::new(&format!("producer-{}", index + 1)).unwrap_or_default();
                     let id = producer.transactional.map_or(unique_id, |own| own.id);
                     producer.transactional = records.map(|records| TransactionalSpec { id, records });
+                    sending::spread_workload(next);
                 }
             }
             Choice::PlaceByRack => {}

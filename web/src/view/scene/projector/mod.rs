@@ -10,6 +10,7 @@ pub(super) use prerendering::prerendered;
 
 use super::SceneProps;
 use super::backdrop::KeptBackdrop;
+use super::running::Running;
 use super::viewport::{StageSize, Viewport};
 use crate::i18n::words::Words;
 use crate::platform::focus;
@@ -22,9 +23,7 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_scenes::controls::Control;
 use kraftscope_scenes::description::Section;
-use kraftscope_scenes::{
-    Animation, Easing, Hit, Landmarks, Marks, Picture, Snapshot, Stage, Transit, Viewer,
-};
+use kraftscope_scenes::{Animation, Hit, Landmarks, Marks, Picture, Snapshot, Stage, Transit, Viewer};
 use prerendering::KeptLayout;
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
@@ -82,8 +81,8 @@ pub(super) struct Projector {
     landmarks: OnceCell<Landmarks>,
     animation: Option<(Rc<(Snapshot, Snapshot)>, Animation)>,
     backdrop: KeptBackdrop,
-    /// The changes that are in motion while the cluster runs continuously.
-    easing: Option<Easing>,
+    /// What is kept while the cluster runs continuously.
+    running: Option<Running>,
     /// Whether the pointer holds a message.
     has_caught: bool,
     /// The scene of `picture`.
@@ -121,7 +120,7 @@ impl Projector {
             .shown
             .as_ref()
             .is_some_and(|shown| shown.is(&inputs) || (tick.reduced_motion && shown.is_same_still(&inputs)));
-        let is_changing = self.zoom.is_some() || self.easing.is_some() || is_renewing;
+        let is_changing = self.zoom.is_some() || self.running.is_some() || is_renewing;
         if self.size.width <= 0.0 || self.size.height <= 0.0 || (is_shown && !is_changing) {
             return;
         }
@@ -133,7 +132,7 @@ impl Projector {
             self.zoom = props.zoomed.then(|| (std::mem::take(&mut self.picture), tick.wall));
             self.screen.iter_mut().for_each(Screen::clear_targets);
             self.scrolled_for = None;
-            self.easing = None;
+            self.running = None;
         }
         self.picture = self.compose(props, &stage, &inputs, tick);
         self.picture.scale *=
@@ -168,7 +167,7 @@ impl Projector {
         }
         self.follow_card(props.card, element);
         self.scroll(inputs.shot.as_ref(), &stage, &props.question, element);
-        self.describe(props, &stage, &inputs, tick.wall);
+        self.describe(props, &stage, &inputs, tick);
         self.shown = Some(inputs);
     }
 
@@ -182,13 +181,13 @@ impl Projector {
         if inputs.shot.as_ref().is_none_or(|shot| shot.ends.is_some()) {
             self.backdrop.clear();
         }
-        let easing = self.easing.take();
+        let running = self.running.take();
         if let Some(transits) = &inputs.transits {
-            let exact = stage.running(&props.visible(&inputs.now), inputs.time, transits);
+            let now = props.visible(&inputs.now);
             if inputs.is_paused {
-                return exact;
+                return stage.running(&now, inputs.time, transits);
             }
-            return self.easing.insert(easing.unwrap_or_default()).follow(exact, tick.wall);
+            return self.running.insert(running.unwrap_or_default()).frame(stage, &now, transits, tick);
         }
         let Some(Shot { beat, ends, origin, progress }) = &inputs.shot else {
             return stage.still(&props.visible(&inputs.now), inputs.time);
@@ -230,6 +229,7 @@ impl Projector {
         self.shown = None;
         self.animation = None;
         self.backdrop.clear();
+        self.running.iter_mut().for_each(Running::forget_layout);
     }
 }
 

@@ -68,7 +68,7 @@ impl Projector {
     pub(crate) fn catch(&mut self, event: &Event, pointer: Option<WindowPoint>) -> Option<bool> {
         let target = pointer.and_then(|at| self.aim(event, Some(at)));
         let has_caught =
-            self.easing.is_some() && target.is_some_and(|(it, _)| matches!(it.hit, Hit::Flight(_)));
+            self.running.is_some() && target.is_some_and(|(it, _)| matches!(it.hit, Hit::Flight(_)));
         (std::mem::replace(&mut self.has_caught, has_caught) != has_caught).then_some(has_caught)
     }
 
