@@ -65,8 +65,7 @@ fn the_first_failover_takes_at_most_ten_seconds_whenever_the_leader_is_crashed()
 
 #[test]
 fn the_first_screen_has_one_partition_and_is_kept_only_if_the_user_has_touched_it() {
-    // A fault is followed by the end of the steady writes, and by one last record.
-    for (line, actions) in [(None, 0), (Some("crash broker-1"), 3)] {
+    for (line, actions) in [(None, 0), (Some("crash broker-1"), 1)] {
         let mut model = first_screen();
         let view = model.session.view();
         assert_eq!(

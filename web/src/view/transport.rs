@@ -12,6 +12,7 @@ use crate::run::player::Pace;
 use crate::widgets::memo::memo;
 use crate::widgets::{count, select};
 use kraftscope_core::time::Time;
+use std::cell::Cell;
 use yew::prelude::*;
 
 /// The bar below the stage.
@@ -127,7 +128,7 @@ pub(crate) struct ClockProps {
     pub send: Dispatcher,
 }
 
-/// The virtual time, updated every frame outside the virtual DOM.
+/// The virtual time, updated every frame outside the virtual DOM. The style sheet labels slow motion.
 #[component]
 pub(crate) fn Clock(props: &ClockProps) -> Html {
     let node = use_node_ref();
@@ -137,9 +138,18 @@ pub(crate) fn Clock(props: &ClockProps) -> Html {
         let is_on_call = props.send.store().model().profile().has_time_of_day;
         use_effect_with(is_on_call, move |&is_on_call| {
             let text = move |time: Time| if is_on_call { time_of_day(time) } else { time.to_string() };
-            let guard = frames.subscribe(move |tick| dom::set_text(&node, &text(tick.time)));
+            let was_slow = Cell::new(false);
+            let guard = frames.subscribe(move |tick| {
+                dom::set_text(&node, &text(tick.time));
+                let is_slow =
+                    tick.playing && tick.transits.iter().flat_map(|all| all.iter()).any(|it| !it.is_pulse);
+                if was_slow.replace(is_slow) != is_slow {
+                    dom::set_attribute(&node, "data-slow", &is_slow.to_string());
+                }
+            });
             move || drop(guard)
         });
     }
-    html! { <span class="clock" data-testid="time" ref={node} /> }
+    let label = tr(props.send.store().model().lang, "transport.slow");
+    html! { <span class="clock" data-testid="time" data-label={label} ref={node} /> }
 }

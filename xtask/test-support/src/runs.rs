@@ -180,6 +180,43 @@ pub fn varied() -> Vec<Script> {
     scripts
 }
 
+/// What [`ordinary`] and [`varied`] lack: controllers that freeze or hand over, coordinators that move, slow followers
+/// and sites, with and without a consumer.
+pub fn takeovers() -> Vec<Script> {
+    const CLUSTERS: [&str; 4] = [
+        "controllers 3",
+        "controllers 5",
+        "brokers 4; consumer topics orders group billing",
+        "site a broker-1 controller-1; site b broker-2 controller-2; site c broker-3 controller-3",
+    ];
+    const FAULTS: [&str; 9] = [
+        "pause controller 8s",
+        "pause controller 9s",
+        "pause controller 12s",
+        "shutdown controller",
+        "crash leader:__consumer_offsets-0",
+        "cut consumer-1 leader:__consumer_offsets-0",
+        "slow follower:orders-0 2s; run 25s; heal all",
+        "isolate leader:orders-0; run 40s; heal all",
+        "crash site:a unflushed; run 20s; start down",
+    ];
+    let mut scripts = Vec::new();
+    for seed in 1..=4 {
+        for cluster in CLUSTERS {
+            for fault in FAULTS {
+                let text = format!(
+                    "seed {seed}; topic orders partitions 2 replicas 3; producer topics orders interval 700ms keys 4; {cluster}; ----; until ready; run 12s; {fault}; run 60s"
+                );
+                scripts.push(Script {
+                    name: format!("seed {seed}, {cluster}: {fault}"),
+                    text: text.replace("; ", "\n"),
+                });
+            }
+        }
+    }
+    scripts
+}
+
 /// A run with overlapping faults, three topics and several clients. Every second one has `checks off`.
 pub fn seeded(seed: u64) -> Script {
     let rng = &mut Rng::stream(seed, 0);

@@ -20,7 +20,7 @@ use crate::id::{BrokerEpoch, CallId, NodeId, TopicPartition};
 use crate::kraft::{Quorum, QuorumDisk};
 use crate::log::Log;
 use crate::metadata::controller::QuorumController;
-use crate::node::{Command, CommandResult, Effect, Input, Loss, Out, Timer};
+use crate::node::{Command, CommandResult, Input, Loss, Out, Timer};
 use crate::record::MetadataRecord;
 use crate::replication::ReplicaDisk;
 use crate::time::{Span, Time};
@@ -112,7 +112,7 @@ impl Controller {
             Input::Disconnected(node) => self.quorum.on_disconnected(now, node, out),
             Input::Fire(Timer::ControllerThread) => self.finish_event(now, out),
             Input::Fire(Timer::ControlledShutdown) => {
-                return out.effects.push(Effect::Exit { clean: true });
+                return out.stop();
             }
             Input::Fire(timer) => {
                 if Quorum::handles(timer) {
@@ -125,7 +125,7 @@ impl Controller {
         }
         self.control.on_progress(now, &mut self.quorum, out);
         if self.quorum.is_shut_down() {
-            out.effects.push(Effect::Exit { clean: true });
+            out.stop();
         }
     }
 

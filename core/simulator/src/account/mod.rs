@@ -67,10 +67,11 @@ pub use repairs::is_repair;
 pub(crate) use repairs::{is_lasting, undoes};
 pub use repeats::former_member;
 pub use returns::{Rejoining, Truncation};
+pub(crate) use state::is_deposed;
 pub use state::{are_connected, leader, log_of, minority, reached, voters, working_controller};
 pub use timeline::{Expiry, Interval, Lane, PartitionTimeline, Tenure, Timeline, TimelineTracker};
 pub use transactions::Abort;
-pub use turning::{Access, MIN_STOP, Passage, Service, Stop, Story, Turn, TurningPoint};
+pub use turning::{Access, CommitObstacle, MIN_STOP, Passage, Service, Stop, Story, Turn, TurningPoint};
 pub use waits::{Ending, Wait};
 pub(crate) use waits::{oldest_open_batch, open_serials};
 
@@ -186,7 +187,7 @@ impl<'a> Account<'a> {
             let mut requests = requests::Undelivered::default();
             let mut events = turning::EventTracker::new(replay.sim());
             while replay.event() < self.history.event() && replay.advance(self.history) {
-                events.observe(replay.step());
+                events.observe(replay.sim(), replay.step());
                 requests.observe(replay.step());
                 states.observe(replay.sim(), replay.step());
                 tracker.observe(replay.sim(), replay.step());

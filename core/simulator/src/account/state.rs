@@ -4,7 +4,7 @@ use crate::sim::Sim;
 use crate::world::Health;
 use crate::world::reach::Reach;
 use kraftscope_protocol::client::Producer;
-use kraftscope_protocol::id::{NodeId, NodeList, TopicPartition};
+use kraftscope_protocol::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_protocol::log::Log;
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::record::Record;
@@ -45,6 +45,12 @@ pub fn minority(sim: &Sim, nodes: NodeList) -> Option<u32> {
 /// The active controller, if it can change the metadata.
 pub fn working_controller(sim: &Sim) -> Option<NodeId> {
     reach(sim).working_controller()
+}
+
+/// Whether a KRaft controller has a successor. Until it learns that, it makes decisions that it cannot commit.
+pub(crate) fn is_deposed(sim: &Sim, node: NodeId) -> bool {
+    node.kind() == NodeKind::Controller
+        && sim.world().active_controller().is_some_and(|active| active != node)
 }
 
 pub(super) fn is_up(sim: &Sim, node: NodeId) -> bool {

@@ -16,6 +16,8 @@ pub(super) const MERGE_WINDOW: Span = Span::millis(25);
 const DELIVERY: Span = Span::millis(250);
 /// Rejections and losses that follow each other within this time are one beat.
 const REPEAT_WINDOW: Span = Span::millis(1200);
+/// Changes that need a commit of the metadata log each follow each other within this time.
+const COMMIT_WINDOW: Span = Span::millis(100);
 /// The maximum length of a beat's facts, as a multiple of the intervals above.
 const MAX_INTERVALS: u64 = 8;
 
@@ -26,6 +28,8 @@ pub(super) struct Grouping<'a> {
     pub(super) view: &'a ClusterView,
     pub(super) net: &'a Net,
     pub(super) metadata: Option<&'a Observer>,
+    /// Whether changes of one kind share a beat even if each has its own commit.
+    pub(super) is_terse: bool,
 }
 
 impl Grouping<'_> {
@@ -83,6 +87,7 @@ impl Grouping<'_> {
         let interval = match self.beat.kind {
             Kind::Send => Span(DELIVERY.0 + 3 * hops.0),
             Kind::Reject | Kind::Lost => REPEAT_WINDOW,
+            Kind::Unfence | Kind::Isr if self.is_terse => COMMIT_WINDOW.max(hops),
             _ => MERGE_WINDOW.max(hops),
         };
         let began = self.beat.parts.first().map_or(time, |part| part.at.time);

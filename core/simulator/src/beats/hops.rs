@@ -286,7 +286,15 @@ fn is_drawn(subject: Subject, hop: &Hop) -> bool {
         |node: NodeId| matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper);
     let has_control_plane = is_of_control_plane(hop.message.from) || is_of_control_plane(hop.to);
     match subject {
+        // With ZooKeeper, the controller is a broker, and also sends its requests to itself.
+        _ if hop.message.from == hop.to => false,
         Subject::Log(_) | Subject::Logs | Subject::Group(_) => !has_control_plane,
+        Subject::Metadata
+            if hop.to.kind() == NodeKind::ZooKeeper && is_of_control_plane(hop.message.from) =>
+        {
+            false
+        }
+        Subject::Metadata if hop.message.is(Api::Fetch) => has_control_plane,
         Subject::Metadata => !hop.message.is(Api::RequestVote) && !hop.message.is(Api::AppendEntries),
         _ => true,
     }

@@ -21,7 +21,7 @@ pub(super) struct Repeats {
 }
 
 impl Repeats {
-    /// `notes` are those from the latest action up to `sim`. The close-up of an election keeps all of its rounds.
+    /// `notes` are those from the latest action up to `sim`. The close-up of an election keeps two rounds.
     pub(super) fn of<'n>(sim: &Sim, subject: Subject, notes: impl Iterator<Item = &'n NoteLog>) -> Repeats {
         let mut repeats = Repeats::default();
         let mut candidates = Vec::new();
@@ -35,10 +35,11 @@ impl Repeats {
                 note => repeats.failures.extend(failure(note).map(|error| (node, error))),
             }
         }
-        if matches!(subject, Subject::Quorum | Subject::Voters(_)) {
-            return repeats;
-        }
         candidates.sort_unstable();
+        if matches!(subject, Subject::Quorum | Subject::Voters(_)) {
+            let repeated = candidates.windows(2).filter(|pair| pair[0] == pair[1]);
+            candidates = repeated.map(|pair| pair[0]).collect();
+        }
         candidates.dedup();
         for (candidate, group) in candidates {
             let voters = voters_of(sim, group);

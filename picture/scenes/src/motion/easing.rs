@@ -58,11 +58,8 @@ impl Easing {
             let Some(Change { from, began }) = self.changes.get(&item.key) else { continue };
             match from {
                 Some(from) if from.shapes.len() == item.shapes.len() => {
-                    *item = with_words_of(from, item).towards(
-                        item,
-                        ease((wall - began) / CHANGE_MS),
-                        picture.width,
-                    );
+                    *item =
+                        with_words_of(from, item).towards(item, progress(item, wall - began), picture.width);
                 }
                 Some(_) => {}
                 // It waits until its predecessor has gone.
@@ -78,6 +75,7 @@ impl Easing {
 
     fn find_changes(&mut self, last: Picture, next: &Picture, wall: f64) {
         self.crownings.extend(crowning::find(&last, next, &[]).into_iter().map(|crowning| (crowning, wall)));
+        let mut is_burst = false;
         let mut is_kept = vec![false; last.items.len()];
         // Both pictures list their items in nearly the same order.
         let mut start = 0;
@@ -92,7 +90,10 @@ impl Easing {
                 _ if item.key.starts_with(TRANSIT_KEY) => {}
                 // Its bar follows the clock, at any speed.
                 Some(_) if item.key.contains(countdown::KEY) => {}
-                Some(old) if has_jumped(old, item) => self.begin_change(old, wall),
+                Some(old) if has_jumped(old, item) => {
+                    is_burst |= has_skipped_cells(old, item);
+                    self.begin_change(old, wall);
+                }
                 Some(_) => {}
                 None => {
                     self.leaving.retain(|(gone, _)| gone.key != item.key);
@@ -100,12 +101,23 @@ impl Easing {
                 }
             }
         }
-        let gone = last.items.into_iter().zip(is_kept).filter(|(_, is_kept)| !is_kept);
-        for (item, _) in gone {
+        let gone = Vec::from_iter(
+            last.items.into_iter().zip(is_kept).filter(|(_, is_kept)| !is_kept).map(|(item, _)| item),
+        );
+        is_burst |= gone.windows(2).any(|pair| are_scrolled_neighbours(&pair[0], &pair[1]));
+        for item in gone {
             // An item that has had no time to appear would only flash.
             if self.changes.remove(&item.key).is_none_or(|change| change.from.is_some()) {
                 self.leaving.push((item, wall));
             }
+        }
+        // Records that slid that far would pass through the new ones, and the high watermark would be at a wrong offset.
+        if is_burst {
+            next.items
+                .iter()
+                .filter(|item| is_of_log(item))
+                .for_each(|item| drop(self.changes.remove(&item.key)));
+            self.leaving.retain(|(item, _)| !is_of_log(item) || diverged_area(item).is_some());
         }
     }
 
@@ -113,7 +125,7 @@ impl Easing {
     fn begin_change(&mut self, old: &Item, wall: f64) {
         let from = match self.changes.get(&old.key) {
             Some(Change { from: Some(from), began }) if from.shapes.len() == old.shapes.len() => {
-                let moved = within(ease((wall - began) / CHANGE_MS), MOVE);
+                let moved = within(progress(old, wall - began), MOVE);
                 if moved == 0.0 {
                     return;
                 }
@@ -134,13 +146,41 @@ fn leave(item: &Item, age: f64) -> Item {
     Item { shift, ..item.clone() }.faded(1.0 - within(time, (0.6, 1.0)))
 }
 
+/// How far a change has come at this age. A log starts at once, because the next record is already landing on it.
+fn progress(item: &Item, age: f64) -> f64 {
+    let time = (age / CHANGE_MS).clamp(0.0, 1.0);
+    if is_of_log(item) { MOVE.0 + (1.0 - MOVE.0) * time.sqrt() } else { ease(time) }
+}
+
+/// Whether an item moves when a log scrolls.
+const fn is_of_log(item: &Item) -> bool {
+    matches!(item.layer, Layer::Record | Layer::Note | Layer::Marker)
+}
+
+/// Whether a record has scrolled by more than one cell.
+fn has_skipped_cells(old: &Item, new: &Item) -> bool {
+    let areas = record_area(old).zip(record_area(new));
+    areas.is_some_and(|(old, new)| (old.y, old.w) == (new.y, new.w) && old.x - new.x > 1.6 * old.w)
+}
+
+/// Whether two records that are gone were next to each other in one log.
+fn are_scrolled_neighbours(one: &Item, other: &Item) -> bool {
+    let areas = record_area(one).zip(record_area(other));
+    diverged_area(one).is_none()
+        && areas.is_some_and(|(one, other)| one.y == other.y && (other.x - one.x).abs() < 1.6 * one.w)
+}
+
+fn record_area(item: &Item) -> Option<Rect> {
+    match item.shapes.first()?.form {
+        Form::Box(area, _) if item.layer == Layer::Record && item.key.starts_with("record") => Some(area),
+        _ => None,
+    }
+}
+
 /// The area of a record that is marked as diverged.
 fn diverged_area(item: &Item) -> Option<Rect> {
-    let edge = item
-        .shapes
-        .iter()
-        .find(|shape| item.layer == Layer::Record && shape.stroke == parts::DIVERGED_EDGE)?;
-    if let Form::Box(area, _) = edge.form { Some(area) } else { None }
+    let is_diverged = item.shapes.iter().any(|shape| shape.stroke == parts::DIVERGED_EDGE);
+    if is_diverged { record_area(item) } else { None }
 }
 
 /// An item with the current words of its successor, so that no number is out of date while it moves.

@@ -2,7 +2,7 @@
 
 use super::{Draft, distinct};
 use crate::keys::Key;
-use crate::tr;
+use crate::{t, tr};
 use kraftscope_core::beats::{Beat, Kind, Part, Tally};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
@@ -23,6 +23,11 @@ impl Draft<'_> {
             }
             Note::BecameCandidate { .. } | Note::RaftElectionStarted { .. } if several => "candidate.several",
             Note::BecameCandidate { .. } | Note::RaftElectionStarted { .. } if after_pre_vote => "candidate",
+            Note::BecameCandidate { .. } | Note::RaftElectionStarted { .. }
+                if self.beat.is_second_attempt() =>
+            {
+                "candidate.again"
+            }
             Note::BecameCandidate { .. } | Note::RaftElectionStarted { .. } => "candidate.timeout",
             Note::VoteGranted { .. }
             | Note::VoteRefused { .. }
@@ -33,6 +38,10 @@ impl Draft<'_> {
             | Note::EnsembleLeaderElected { .. } => "elected",
             Note::BecameQuorumFollower { .. } | Note::BecameFollower { leader: Some(_), .. } => {
                 return self.follow();
+            }
+            Note::ControllerActivated { .. } if let Some(offsets) = self.beat.inherited_offsets() => {
+                self.args.push(("offsets", self.words.offsets(offsets.start, offsets.end)));
+                "activate.inherited"
             }
             Note::ControllerActivated { .. } => "activate",
             Note::ControllerContextLoaded { .. } => "activate.loaded",
@@ -90,8 +99,18 @@ impl Draft<'_> {
         }
         let alike =
             beat.main().filter(|part| gives_up(part) == has_given_up && followed(part) == followed(last));
+        let exits = |node: &NodeId| beat.notes().any(|(other, note)| other == *node && note == Note::Stopped);
+        if let Some(node) = alike.clone().filter_map(|part| part.node).find(exits) {
+            self.node("node", node);
+            return Some("follow.exit");
+        }
         self.who(alike.filter_map(|part| part.node));
-        Some(if has_given_up { "follow.gave-up" } else { "follow" })
+        let is_announced = last.via.is_some_and(|via| via.request && via.is(Api::BeginQuorumEpoch));
+        Some(match (has_given_up, is_announced) {
+            (true, _) => "follow.gave-up",
+            (false, true) => "follow.announced",
+            (false, false) => "follow",
+        })
     }
 
     /// The answers in the beat that are late, or else those that are not. Each comes with the count of its vote.
@@ -104,13 +123,23 @@ impl Draft<'_> {
     /// Describes the pre-vote request, and its outcome if only one voter asks.
     fn pre_vote(&mut self) -> &'static str {
         let asking = distinct(self.beat.main().filter_map(|part| part.node));
+        let cause = match () {
+            () if self.beat.is_handover() => "beat.cause.successor",
+            () if self.beat.is_second_attempt() => "beat.cause.again",
+            () => "beat.cause.timeout",
+        };
+        self.args.push(("cause", t(self.words.lang, cause, &[("n", asking.len().to_string())])));
         let mut answers = self.answers(false);
-        answers.retain(|(ballot, _)| asking == [ballot.candidate]);
+        answers.retain(|(ballot, _)| asking.contains(&ballot.candidate));
+        let is_lost = |(_, tally): &(Ballot, Option<Tally>)| tally.is_some_and(|it| !it.is_won());
         match answers.first() {
-            Some(&(ballot, Some(tally))) => {
-                let key = self.outcome(ballot, tally);
-                if tally.is_won() { "pre-vote.won" } else { key }
-            }
+            Some(_) if asking.len() > 1 && answers.iter().all(is_lost) => "pre-vote.several",
+            Some(&(ballot, Some(tally))) if asking.len() == 1 => match self.count(ballot, tally) {
+                _ if tally.is_won() => "pre-vote.won",
+                Some(VoteRefusal::LogBehind) => "pre-vote.behind",
+                Some(_) => "pre-vote.refused",
+                None => "pre-vote.open",
+            },
             Some(_) => "pre-vote",
             None => {
                 let is_quorum =
@@ -122,13 +151,8 @@ impl Draft<'_> {
 
     /// The outcome of the vote that `ballot` belongs to.
     fn outcome(&mut self, ballot: Ballot, tally: Tally) -> &'static str {
-        let votes = if ballot.pre_vote { "word.pre-votes" } else { "word.votes" };
-        self.args.push(("votes", tr(self.words.lang, votes)));
-        self.node("candidate", ballot.candidate);
-        self.set("granted", &tally.granted.len());
-        self.set("needed", &tally.needed());
-        self.set("total", &tally.voters.len());
-        match self.refusal(ballot) {
+        match self.count(ballot, tally) {
+            Some(_) if tally.is_won() && self.voters(ballot, None).is_empty() => "tally.outvoted",
             _ if tally.is_won() && ballot.pre_vote => "tally.pre-vote",
             _ if tally.is_won() => "tally.won",
             Some(VoteRefusal::LogBehind) => "tally.behind",
@@ -137,23 +161,76 @@ impl Draft<'_> {
         }
     }
 
-    /// The first reason for a refusal in the vote that `ballot` belongs to. Sets `reason`, and `m` to how many give it.
-    fn refusal(&mut self, ballot: Ballot) -> Option<VoteRefusal> {
-        let mut answers = self.answers(false);
-        let round = |ballot: &Ballot| (ballot.candidate, ballot.epoch, ballot.pre_vote);
-        answers.retain(|(answer, _)| round(answer) == round(&ballot));
-        let refusal = answers.iter().find_map(|(answer, _)| answer.refusal);
-        let voters = distinct(
-            answers.iter().filter(|(answer, _)| answer.refusal == refusal).map(|(answer, _)| answer.voter),
-        );
-        self.args.push(("m", voters.len().to_string()));
-        self.reason(refusal);
-        refusal
+    /// Sets the state of the vote that `ballot` belongs to, with `yes` and `y` for the voters that agree in this beat.
+    /// Returns its [`Self::refusal`].
+    fn count(&mut self, ballot: Ballot, tally: Tally) -> Option<VoteRefusal> {
+        self.phase(ballot.pre_vote);
+        self.node("candidate", ballot.candidate);
+        self.set("granted", &tally.granted.len());
+        self.set("needed", &tally.needed());
+        let yes = self.voters(ballot, None);
+        self.args.extend([("yes", self.words.list(&yes)), ("y", yes.len().to_string())]);
+        self.named.extend(yes);
+        self.refusal(ballot)
     }
 
-    fn reason(&mut self, refusal: Option<VoteRefusal>) {
-        let text = |refusal: VoteRefusal| tr(self.words.lang, &format!("beat.refusal.{}", refusal.key()));
-        self.args.extend(refusal.map(|refusal| ("reason", text(refusal))));
+    /// Sets `votes` to the word for the answers.
+    fn phase(&mut self, is_pre_vote: bool) {
+        self.args
+            .push(("votes", tr(self.words.lang, if is_pre_vote { "word.pre-votes" } else { "word.votes" })));
+    }
+
+    /// The voters that give this answer in the vote that `ballot` belongs to.
+    fn voters(&self, ballot: Ballot, refusal: Option<VoteRefusal>) -> Vec<NodeId> {
+        let answers = self.answers(false).into_iter().map(|(answer, _)| answer);
+        distinct(answers.filter(|it| it.is_in_round_of(&ballot) && it.refusal == refusal).map(|it| it.voter))
+    }
+
+    /// The most telling refusal in the vote that `ballot` belongs to. Sets `reason`, and `no` and `m` for its voters.
+    fn refusal(&mut self, ballot: Ballot) -> Option<VoteRefusal> {
+        let answers = self.answers(false).into_iter().filter(|(answer, _)| answer.is_in_round_of(&ballot));
+        let refusal = answers
+            .filter_map(|(answer, _)| answer.refusal)
+            .min_by_key(|it| *it != VoteRefusal::LogBehind)?;
+        let voters = self.voters(ballot, Some(refusal));
+        let count = [("m", voters.len().to_string())];
+        let reason = t(self.words.lang, &format!("beat.refusal.{}", refusal.key()), &count);
+        self.args.extend(count.into_iter().chain([("no", self.words.list(&voters)), ("reason", reason)]));
+        self.named.extend(voters);
+        Some(refusal)
+    }
+
+    /// The text for answers of one phase and one epoch to several candidates. `best` has the most votes.
+    fn contest(&mut self, answers: &[(Ballot, Option<Tally>)], best: Ballot, tally: Tally) -> &'static str {
+        let others = || answers.iter().filter(|(ballot, _)| ballot.candidate != best.candidate);
+        let has_won = |(_, tally): &(Ballot, Option<Tally>)| tally.is_some_and(|it| it.is_won());
+        let rivals = distinct(answers.iter().map(|(ballot, _)| ballot.candidate));
+        if !tally.is_won() {
+            let equals =
+                others().filter(|(_, other)| other.is_some_and(|it| it.granted.len() == tally.granted.len()));
+            let equals = Vec::from_iter(equals.map(|(ballot, _)| ballot.candidate));
+            let is_tie = !best.pre_vote && self.beat.has_all_votes() && !equals.is_empty();
+            self.count(best, tally);
+            self.who(if is_tie { [equals, vec![best.candidate]].concat() } else { rivals });
+            return if is_tie { "ballot.tie" } else { "ballot.open" };
+        }
+        if best.pre_vote && others().any(has_won) {
+            self.who(answers.iter().filter(|answer| has_won(answer)).map(|(ballot, _)| ballot.candidate));
+            return "ballot.mutual";
+        }
+        self.node("candidate", best.candidate);
+        self.phase(best.pre_vote);
+        match others().find(|(ballot, _)| ballot.refusal.is_some()) {
+            Some(&(refused, _)) if best.pre_vote => {
+                self.node("rival", refused.candidate);
+                self.refusal(refused);
+                "ballot.mixed"
+            }
+            _ => {
+                self.who(others().map(|(ballot, _)| ballot.candidate));
+                "ballot.beaten"
+            }
+        }
     }
 
     fn ballots(&mut self) -> Option<&'static str> {
@@ -169,26 +246,29 @@ impl Draft<'_> {
             self.node("candidate", ballot.candidate);
             return Some("ballot.deposed");
         }
+        if let Some(ballot) = self.beat.deposed_ballots().filter_map(Ballot::of).max_by_key(|it| it.epoch) {
+            self.who([ballot.voter]);
+            self.set("epoch", &ballot.epoch);
+            return Some("ballot.steps-down");
+        }
         let &(shown, tally) =
             answers.iter().rev().max_by_key(|(_, tally)| tally.map(|tally| tally.granted.len()))?;
         let rivals = distinct(ballots().map(|ballot| ballot.candidate));
-        let is_refused =
-            ballots().all(|ballot| ballot.refusal.is_some()) && !tally.is_some_and(|tally| tally.is_won());
-        let is_mutual =
-            !is_binding && answers.iter().all(|(_, tally)| tally.is_some_and(|tally| tally.is_won()));
         // A partition's Raft group reports a refused pre-vote like a refused vote, but without a tally.
         let tallies = answers.iter().filter(|(_, tally)| tally.is_some()).count();
         let is_one_round = ballots().all(|ballot| {
             !is_binding || (ballot.epoch == shown.epoch && ballot.refusal != Some(VoteRefusal::OldEpoch))
         });
         let is_one_phase = tallies == 0 || (tallies == answers.len() && is_one_round);
-        if rivals.len() > 1 && !is_late && is_one_phase && (is_refused || is_mutual) {
-            self.who(rivals);
-            return Some(match (is_binding && tallies > 0, is_mutual) {
-                (true, _) => "ballot.tie",
-                (false, true) => "ballot.mutual",
-                (false, false) => "ballot.refused-all",
-            });
+        if rivals.len() > 1 && !is_late && is_one_phase {
+            if let Some(tally) = tally {
+                return Some(self.contest(&answers, shown, tally));
+            }
+            if ballots().all(|ballot| ballot.refusal.is_some()) {
+                self.who(rivals);
+                self.phase(true);
+                return Some("ballot.open");
+            }
         }
         self.set("epoch", &shown.epoch);
         if let Some(tally) = tally {
@@ -222,6 +302,10 @@ impl Ballot {
     pub fn deposes_voter(&self, beat: &Beat) -> bool {
         beat.notes()
             .any(|(node, note)| node == self.voter && matches!(note, Note::ControllerRenounced { .. }))
+    }
+
+    fn is_in_round_of(&self, other: &Ballot) -> bool {
+        (self.candidate, self.epoch, self.pre_vote) == (other.candidate, other.epoch, other.pre_vote)
     }
 
     /// The response that this part of a beat reports.

@@ -16,7 +16,12 @@ impl Draft<'_> {
             Kind::Send | Kind::Stall => self.send().to_owned(),
             Kind::Cut | Kind::Heal => self.links(),
             Kind::Crash => self.crash().to_owned(),
-            Kind::Action => self.drops().or_else(|| self.timers()).or_else(|| self.rivals())?.to_owned(),
+            Kind::Action => self
+                .drops()
+                .or_else(|| self.timers())
+                .or_else(|| self.rivals())
+                .or_else(|| self.handover())?
+                .to_owned(),
             Kind::Start | Kind::Pause | Kind::Resume => {
                 self.who(self.beat.main().filter_map(|part| match part.note()? {
                     Note::Started { node } | Note::Starting { node, .. } => Some(node),
@@ -60,12 +65,23 @@ impl Draft<'_> {
         Some(if self.named.len() > 1 { "timers" } else { "timer" })
     }
 
-    /// The text for several replicas that are made to time out together.
+    /// The text for replicas that are made to time out.
     fn rivals(&mut self) -> Option<&'static str> {
         let starts = self.beat.notes().filter(|(_, note)| matches!(note, Note::RaftElectionStarted { .. }));
         let rivals = distinct(starts.map(|(node, _)| node));
-        self.who(Some(rivals).filter(|rivals| rivals.len() > 1)?);
-        Some("rivals")
+        let key = if rivals.len() > 1 { "rivals" } else { "rival" };
+        self.who(Some(rivals).filter(|rivals| !rivals.is_empty())?);
+        Some(key)
+    }
+
+    /// The text for a quorum leader that is asked to shut down.
+    fn handover(&mut self) -> Option<&'static str> {
+        let Fact::Action(Action::Call(node, Command::ShutDown)) = self.beat.main().next()?.fact else {
+            return None;
+        };
+        self.find(|_, note| matches!(note, Note::BecameResigned { .. }).then_some(()))?;
+        self.node("node", node);
+        Some("handover")
     }
 
     fn send(&mut self) -> &'static str {

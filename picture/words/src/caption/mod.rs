@@ -202,6 +202,15 @@ impl Draft<'_> {
         if countdown.timeout == Timeout::BrokerSession && self.beat.subject.is_raft_group(self.words.mode) {
             return Some("wait.former-session".to_owned());
         }
+        if self.beat.breaks_tie() {
+            return Some("wait.tie".to_owned());
+        }
+        if self.beat.awaits_slow_follower() {
+            return Some("wait.slow-follower".to_owned());
+        }
+        if self.beat.awaits_misdirected_heartbeat() {
+            return Some("wait.misdirected".to_owned());
+        }
         if self.beat.awaits_former_member() {
             return Some("wait.former-member".to_owned());
         }

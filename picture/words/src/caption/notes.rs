@@ -4,10 +4,10 @@ use super::{Draft, arguments, distinct};
 use crate::t;
 use kraftscope_core::account::NOTICEABLE;
 use kraftscope_core::beats::{Kind, Part};
-use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::id::{NodeId, NodeKind, NodeList};
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::view::member_node;
-use kraftscope_core::wire::Api;
+use kraftscope_core::wire::{Api, ErrorCode};
 use kraftscope_core::znode::Path;
 
 impl Draft<'_> {
@@ -15,7 +15,11 @@ impl Draft<'_> {
     pub(super) fn note(&mut self) -> Option<String> {
         let part = *self.beat.main().next()?;
         let note = part.note()?;
-        let key = self.machine(note).or_else(|| self.tier(note)).or_else(|| self.records(&part, note));
+        let key = self
+            .doomed(note)
+            .or_else(|| self.machine(note))
+            .or_else(|| self.tier(note))
+            .or_else(|| self.records(&part, note));
         let key = key.or_else(|| self.membership(note)).or_else(|| self.leadership(note));
         let key =
             key.or_else(|| self.election(note)).or_else(|| self.group(note)).or_else(|| self.log(note))?;
@@ -29,6 +33,35 @@ impl Draft<'_> {
 
     pub(super) fn find<T>(&self, pick: impl Fn(NodeId, Note) -> Option<T>) -> Option<T> {
         self.beat.notes().find_map(|(node, note)| pick(node, note))
+    }
+
+    /// A decision of a controller that has been replaced.
+    fn doomed(&mut self, note: Note) -> Option<&'static str> {
+        if !self.beat.is_doomed() {
+            return None;
+        }
+        let Note::BrokerFenced { broker, .. } = note else { return Some("doomed") };
+        self.node("node", broker);
+        Some("doomed.fence")
+    }
+
+    /// The text for the same change of several partitions' ISRs.
+    fn isr_changes(&mut self) -> Option<(&'static str, Vec<NodeId>)> {
+        let only_in = |one: NodeList, other: NodeList| distinct(one.iter().filter(|it| !other.contains(*it)));
+        let changes = self.beat.main().map(|part| match part.note()? {
+            Note::IsrChanged { partition, old, new, .. } => {
+                Some((partition, (only_in(new, old), only_in(old, new))))
+            }
+            _ => None,
+        });
+        let (partitions, changes): (Vec<_>, Vec<_>) =
+            changes.collect::<Option<Vec<_>>>()?.into_iter().unzip();
+        let [(joined, left)] = <[_; 1]>::try_from(distinct(changes)).ok()?;
+        if partitions.len() < 2 || joined.is_empty() == left.is_empty() {
+            return None;
+        }
+        self.args.push(("partitions", crate::story::services::partitions(self.words, partitions)));
+        Some(if left.is_empty() { ("isr.expand.several", joined) } else { ("isr.shrink.several", left) })
     }
 
     /// Brokers joining and leaving, and ISR changes.
@@ -77,6 +110,7 @@ impl Draft<'_> {
             Note::BrokerStarted { .. } | Note::BrokerNodeCreated { .. } => ("register", brokers.collect()),
             Note::IsrShrinkProposed { out, .. } => ("propose.shrink", out.iter().collect()),
             Note::IsrExpandProposed { joining, .. } => ("propose.expand", vec![joining]),
+            Note::IsrChanged { .. } if let Some(several) = self.isr_changes() => several,
             Note::IsrChanged { partition, old, new, .. } => {
                 let later = self.beat.main().filter_map(|part| match part.note()? {
                     Note::IsrChanged { partition: other, new, .. } if other == partition => Some(new),
@@ -205,7 +239,12 @@ impl Draft<'_> {
         let is_alike = |part: &&Part| {
             part.note().is_some_and(|other| other.row().key == note.row().key && group(other) == group(note))
         };
-        let parts = self.beat.main().filter(is_alike);
+        let beat = self.beat;
+        let parts = beat.main().filter(is_alike);
+        let is_fenced = |part: &Part| {
+            beat.notes()
+                .any(|(node, note)| Some(node) == part.node && matches!(note, Note::MemberFenced { .. }))
+        };
         let members = parts.clone().filter_map(|part| match part.note()? {
             Note::GroupMemberJoined { member, .. }
             | Note::GroupMemberLeft { member, .. }
@@ -217,7 +256,13 @@ impl Draft<'_> {
             Note::GroupMemberLeft { .. } => "leave",
             Note::GroupMemberExpired { .. } if self.beat.removes_former_members() => "leave.former",
             Note::GroupMemberExpired { .. } => "leave.expired",
+            Note::PartitionRevoked { .. } if parts.clone().all(is_fenced) => "revoke.fenced",
             Note::PartitionRevoked { .. } => "revoke",
+            Note::PartitionAssigned { .. } if let Some(idle) = self.beat.idle_members() => {
+                self.args.push(("idle", self.words.list(idle.sorted().as_slice())));
+                self.set("m", &idle.len());
+                "assign.idle"
+            }
             Note::PartitionAssigned { .. } => "assign",
             Note::GenerationBegan { .. } => "plan",
             Note::OffsetCommitted { .. } => "offset-commit",
@@ -261,6 +306,7 @@ impl Draft<'_> {
             Note::TransactionDecided { .. } => "decide.abort",
             Note::ProducerFenced { .. } => "producer-fenced",
             Note::HighWatermarkFrozen { .. } => self.frozen(),
+            Note::VoterChangeRefused { error: ErrorCode::RequestTimedOut, .. } => "voter-change.late",
             Note::InvariantBroken { .. } => "violation",
             _ => return None,
         })

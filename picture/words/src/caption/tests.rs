@@ -105,7 +105,7 @@ fn an_answer_to_a_request_that_a_cut_link_held_back_is_called_late() {
     let text = narration_in(cluster, "quorum", "isolate controller-3; run 3800ms; heal all; run 1s");
     let (election, later) = text.split_once("works again").expect("the network heals");
     assert!(
-        election.contains("gets 2 of 3 votes, a majority.") && !election.contains("late request"),
+        election.contains("Controller 2 votes for controller 1.") && !election.contains("late request"),
         "{text}"
     );
     assert!(later.contains("Controller 3 answers a late request from controller"), "{text}");
@@ -116,9 +116,9 @@ fn a_pre_vote_without_a_majority_is_not_described_by_its_one_yes() {
     let cluster = "controllers 5\nbrokers 1\n----\nuntil ready\nrun 2s";
     let script = "crash controller-1; crash controller-2; crash controller-3; run 15s";
     let text = narration_in(cluster, "quorum", script);
-    assert!(text.contains("2 of the 3 pre-votes that it needs"), "{text}");
+    assert!(text.contains("says yes, which is not enough"), "{text}");
     assert!(text.contains("gets no majority and gives up for now."), "{text}");
-    assert!(!text.contains(", a majority.") && !text.contains("follows controller"), "{text}");
+    assert!(!text.contains("makes a majority") && !text.contains("follows controller"), "{text}");
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn the_cluster_scene_names_the_partition_of_an_election_and_of_a_lagging_followe
     let text = narration_in(&format!("mode kafkaraft\n{cluster}"), "cluster", "crash broker-1; run 6s")
         + &narration_in(cluster, "cluster", "cut broker-1 broker-2; run 50s");
     for phrase in
-        ["has a majority and becomes", "waits for its election timer", "of 3 votes", "is not catching up"]
+        ["has a majority and becomes", "waits for its election timer", " for broker ", "is not catching up"]
     {
         let lines: Vec<&str> = text.lines().filter(|line| line.contains(phrase)).collect();
         assert!(

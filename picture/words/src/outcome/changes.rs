@@ -1,7 +1,7 @@
 //! The lines of a run's final state. Each stands alone, and none displaces another.
 
 use super::finding::{Analysis, Finding, Notice, Topic, count};
-use super::{controllers, stops};
+use super::{controllers, groups, stops};
 use kraftscope_core::account::{self, NOTICEABLE, State};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
@@ -29,7 +29,8 @@ const PARTITION: [Line; 11] = [
     acks,
     spare_replicas,
 ];
-const CLIENTS: [Line; 5] = [unreadable, group, transaction, quota, absence];
+const CLIENTS: [Line; 8] =
+    [unreadable, groups::commits, groups::coordinator, group, groups::takeover, transaction, quota, absence];
 const CLUSTER: [Line; 4] = [failed_start, deletion, creation, stopped];
 
 /// What the scene shows comes first.

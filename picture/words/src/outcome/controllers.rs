@@ -6,6 +6,8 @@ use kraftscope_core::account::{Majority, Remedy, minority, reached, voters, work
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::quorum::majority;
+use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
 
 pub(super) const LINES: [Line; 5] = [vacancy, size, split, election, spare];
 
@@ -22,12 +24,13 @@ fn without_controller(analysis: &Analysis<'_>, key: &str, args: &[Arg]) -> Findi
 }
 
 /// No controller can act at the end, or the quorum has been lost meanwhile.
-fn vacancy(analysis: &Analysis<'_>) -> Option<Finding> {
+pub(super) fn vacancy(analysis: &Analysis<'_>) -> Option<Finding> {
     let sim = analysis.sim();
     if working_controller(sim).is_none() {
         let is_erased = sim.world().ensemble().is_some_and(|ensemble| ensemble.has_lost_writes());
         let reason = minority(sim, voters(sim))
-            .map(|largest| analysis.say("no-controller.why", &share(analysis, largest)));
+            .map(|largest| analysis.say("no-controller.why", &share(analysis, largest)))
+            .or_else(|| new_disk(analysis));
         return Some(
             analysis
                 .finding("no-controller", &[])
@@ -42,6 +45,19 @@ fn vacancy(analysis: &Analysis<'_>) -> Option<Finding> {
         .find(|(time, remedy)| *remedy == Some(Remedy::Quorum) && time.0 > 0)?;
     let finding = without_controller(analysis, "vacancy", &[analysis.span(analysis.account.vacancy())]);
     Some(finding.because(analysis.say("vacancy.why", &share(analysis, 0))).noticed(Notice::ShownInLane))
+}
+
+/// The reason why a running controller has no vote. Source: KIP-853, where a voter is an ID and a directory ID.
+fn new_disk(analysis: &Analysis<'_>) -> Option<String> {
+    let is_observer = |node| {
+        analysis.view.controllers.iter().any(|it| it.id == node && it.health == Health::Up && !it.voter)
+    };
+    analysis.run.history.interventions().iter().find_map(|done| match done.action {
+        Action::ReplaceDisk(node) if is_observer(node) => {
+            Some(analysis.say("no-controller.new-disk", &[analysis.node(node)]))
+        }
+        _ => None,
+    })
 }
 
 fn size(analysis: &Analysis<'_>) -> Option<Finding> {
@@ -94,7 +110,9 @@ fn election(analysis: &Analysis<'_>) -> Option<Finding> {
         (.., None) => analysis.say("rule.race", &[]),
     };
     let is_in_scene = matches!(analysis.subject, Subject::Quorum | Subject::Metadata);
-    let notice = if is_in_scene { Notice::Stated } else { Notice::ShownInLane };
+    // With ZooKeeper, the controller is a broker, so its failure has other effects that would hide this one.
+    let notice =
+        if is_in_scene || analysis.view.ensemble.is_some() { Notice::Stated } else { Notice::ShownInLane };
     Some(without_controller(analysis, "elected.late", &args).because(reason).noticed(notice))
 }
 

@@ -1,10 +1,11 @@
 //! The statements about refused requests, and about clients that have given up.
 
+use super::controllers;
 use super::finding::{Analysis, Finding, count};
 use crate::caption::distinct;
 use crate::story::causes;
 use crate::words::Word;
-use kraftscope_core::account::Turn;
+use kraftscope_core::account::{Turn, voters};
 use kraftscope_core::node::Command;
 use kraftscope_core::wire::ErrorCode;
 
@@ -22,10 +23,26 @@ pub(super) fn refusal(analysis: &Analysis<'_>) -> Option<Finding> {
         let open = analysis.sim().open_requests();
         return (open > 0).then(|| analysis.finding("unanswered", &[count(open)]));
     };
+    if refusals.iter().all(|(_, error)| *error == ErrorCode::RequestTimedOut) {
+        return Some(timeouts(analysis, refusals.len()));
+    }
     let errors = distinct(refusals.iter().map(|(_, error)| error.word(&analysis.words)));
     let finding =
         analysis.finding("refused", &[count(refusals.len()), ("error", analysis.words.join(&errors))]);
     Some(finding.because(cause(analysis, command, error)))
+}
+
+/// A request that times out is not refused, and it may have taken effect.
+fn timeouts(analysis: &Analysis<'_>, requests: usize) -> Finding {
+    if voters(analysis.sim()).same_members(&voters(analysis.account.before())) {
+        return analysis.finding("timed-out", &[count(requests)]).because(cause(
+            analysis,
+            None,
+            ErrorCode::RequestTimedOut,
+        ));
+    }
+    let reason = controllers::vacancy(analysis).and_then(|finding| finding.reason);
+    analysis.finding("timed-out.voters", &[count(requests)]).because(reason)
 }
 
 /// The clients that have given up, with the errors.

@@ -8,6 +8,7 @@ mod changes;
 mod controllers;
 mod failures;
 mod finding;
+mod groups;
 mod harms;
 mod reasons;
 mod report;

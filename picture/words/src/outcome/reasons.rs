@@ -2,11 +2,13 @@
 
 use super::finding::{Analysis, count};
 use super::{state_label, state_reason};
-use kraftscope_core::account::{self, Access, Flow, Interval, Reader, Service, State, Turn, notes_after};
+use kraftscope_core::account::{
+    self, Access, Flow, Interval, NOTICEABLE, Reader, Service, State, Turn, notes_after,
+};
 use kraftscope_core::config::Acks;
 use kraftscope_core::history::Replay;
 use kraftscope_core::id::TopicPartition;
-use kraftscope_core::node::Loss;
+use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::world::action::Action;
 use std::collections::BTreeMap;
@@ -42,7 +44,35 @@ pub(super) fn of_states(analysis: &Analysis<'_>, service: Service, intervals: &[
     }
     let is_open = main.end == analysis.run.history.now() && main.state.flow() == Flow::Stopped;
     let usual = || state_reason(&analysis.words, main.state, main.effective_remedy(is_open), main.client);
-    Some(missing_coordinator(analysis, service, main).unwrap_or_else(usual))
+    let special =
+        missing_coordinator(analysis, service, main).or_else(|| unreachable_minimum(analysis, service, main));
+    Some(special.or_else(|| busy_member(analysis, main)).unwrap_or_else(usual))
+}
+
+/// Why waiting does not help, if the minimum ISR is larger than the replication factor.
+fn unreachable_minimum(analysis: &Analysis<'_>, service: Service, interval: &Interval) -> Option<String> {
+    let State::SmallIsr(minimum) = interval.state else { return None };
+    let replicas = analysis.sim().world().registration(service.partition)?.replicas.len();
+    let args = [count(replicas), ("min", minimum.to_string())];
+    (replicas < u32::from(minimum)).then(|| analysis.say("why.few-replicas", &args))
+}
+
+/// The member that holds up a rebalance, because its application is busy for most of it.
+fn busy_member(analysis: &Analysis<'_>, interval: &Interval) -> Option<String> {
+    if interval.state != State::Rebalance {
+        return None;
+    }
+    let middle = interval.start.time + interval.span() / 2;
+    let actions = analysis.run.history.interventions();
+    actions.iter().find_map(|done| match done.action {
+        Action::Call(node, Command::Busy(span))
+            if (done.time..done.time + span).contains(&middle)
+                && done.time + span <= interval.end + NOTICEABLE =>
+        {
+            Some(analysis.say("why.busy-member", &[analysis.node(node)]))
+        }
+        _ => None,
+    })
 }
 
 /// Why a group has no coordinator, if its partition of `__consumer_offsets` is the cause.
@@ -56,7 +86,12 @@ fn missing_coordinator(analysis: &Analysis<'_>, service: Service, interval: &Int
     let mut replay = Replay::after(history, interval.start.event);
     while replay.sim().now() < middle && replay.advance(history) {}
     let sim = if interval.end == history.now() { history.sim() } else { replay.sim() };
-    let partition = account::coordinator_partition(sim, group)?;
+    let Some(partition) = account::coordinator_partition(sim, group) else {
+        let needed = u32::from(history.genesis().settings.offsets_topic_replication_factor);
+        let brokers = u32::from(history.genesis().brokers);
+        return (brokers < needed)
+            .then(|| analysis.say("why.offsets.missing", &[count(brokers), ("min", needed.to_string())]));
+    };
     let status = Some(account::partition_status(sim, partition)).filter(|status| status.is_stopped())?;
     let replicas = sim.world().registration(partition)?.replicas.len();
     let args = [

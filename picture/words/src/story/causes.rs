@@ -4,7 +4,7 @@
 
 use crate::words::{Word, Words};
 use crate::{capital, has};
-use kraftscope_core::account::{HarmCause, HarmKind, Turn, TurningPoint};
+use kraftscope_core::account::{CommitObstacle, HarmCause, HarmKind, Turn, TurningPoint};
 use kraftscope_core::node::Command;
 use kraftscope_core::wire::ErrorCode;
 
@@ -17,6 +17,16 @@ pub(crate) fn of(words: &Words<'_>, command: Option<Command>, error: ErrorCode) 
     };
     let key = format!("cause.{name}");
     has(words.lang, &key).then(|| words.tell(&key, &[]))
+}
+
+/// Why a consumer cannot commit its offsets, as a clause.
+pub(crate) fn of_commits(words: &Words<'_>, obstacle: CommitObstacle) -> String {
+    match obstacle {
+        CommitObstacle::Unreachable(node) => {
+            words.tell("outcome.commits.unreachable", &[("node", words.node(node))])
+        }
+        CommitObstacle::OffsetsPartition => words.tell("outcome.commits.partition", &[]),
+    }
 }
 
 /// The reason for the harms among these points, if they all have the same.

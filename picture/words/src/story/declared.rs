@@ -25,10 +25,20 @@ pub(super) fn is_stated(key: &str, beat: &Beat, turn: &Turn) -> bool {
         (Turn::Leader { partition, leader }, "elected") => is_first_in(*partition) && is_actor(*leader),
         (Turn::Leaderless { partition }, "leaderless") => is_first_in(*partition),
         (Turn::StepDown { partition, leader, .. }, "resign") => is_first_in(*partition) && is_actor(*leader),
+        (Turn::StepDown { partition, leader, .. }, "ballot") => {
+            key == "ballot.steps-down"
+                && is_first_in(*partition)
+                && beat.deposed_ballots().any(|part| part.node == Some(*leader))
+        }
         (Turn::Isr { left, joined, .. }, "fence") => {
             key != "fence" && joined.is_empty() && are_fenced(beat, *left)
         }
-        (Turn::Isr { partition, .. }, "isr") => key != "isr" && is_first_in(*partition),
+        (Turn::Isr { partition, .. }, "isr") => {
+            key.ends_with(".several") || (key != "isr" && is_first_in(*partition))
+        }
+        (Turn::TransactionTimeout { .. }, "") => {
+            matches!(first.and_then(Part::note), Some(Note::TransactionTimedOut { .. }))
+        }
         (Turn::Controller(node), "activate") => is_actor(*node),
         (Turn::Owner { group, owner, .. }, "assign") => {
             let is_of_group =

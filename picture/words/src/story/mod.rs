@@ -47,12 +47,12 @@ pub fn news(words: &Words<'_>, subject: Subject, passage: &Passage) -> Vec<Capti
         scope::has_turn(subject, words.mode, &point.turn) && !is_overtaken(point, passage)
     };
     let points = Vec::from_iter(passage.points.iter().filter(is_told).cloned());
-    standalone(Narrator { words, subject, kind: Kind::Other, passage }, &points)
+    standalone(Narrator { words, subject, kind: Kind::Other, timer: None, passage }, &points)
 }
 
 /// The sentences for what is stopped or slowed down at the end of a passage.
 pub fn obstacles(words: &Words<'_>, subject: Subject, passage: &Passage) -> Vec<Caption> {
-    standalone(Narrator { words, subject, kind: Kind::Idle, passage }, &[])
+    standalone(Narrator { words, subject, kind: Kind::Idle, timer: None, passage }, &[])
 }
 
 fn standalone(narrator: Narrator<'_>, points: &[TurningPoint]) -> Vec<Caption> {
@@ -92,10 +92,13 @@ pub fn tell_all(
     let (mut stated, untold): (Vec<_>, Vec<_>) = points.partition(|point| {
         (is_own && declared::is_stated(&key, beat, &point.turn)) || is_overtaken(point, passage)
     });
-    let narrator = Narrator { words, subject, kind: beat.kind, passage };
+    let narrator =
+        Narrator { words, subject, kind: beat.kind, timer: beat.countdown.map(|it| it.node), passage };
     let stops = Vec::from_iter(passage.stops.iter().filter(|stop| scope::has_service(subject, stop.service)));
     let [news, lasting] = narrator.sentences(&untold, &stops);
-    let is_about_flow = untold.iter().any(|point| matches!(point.turn, Turn::Stop(_) | Turn::Resume(_)));
+    let is_about_flow = untold
+        .iter()
+        .any(|point| matches!(point.turn, Turn::Stop(_) | Turn::Resume(_) | Turn::Obstacle { .. }));
     let is_flowing = !is_about_flow && stops.is_empty() && !(key == "idle.records" && narrator.is_hindered());
     if is_flowing && news.is_empty() && lasting.is_empty() {
         return Telling { caption: usual, stated };
@@ -109,7 +112,7 @@ pub fn tell_all(
         // The news says all that their own sentence would.
         Kind::Loss => {}
         Kind::Assign if has_owners && is_own => {}
-        // The news of an idle beat is usually at its start.
+        Kind::Idle if !sentences.is_empty() => {}
         Kind::Idle => sentences.push(own),
         _ => sentences.insert(0, own),
     }

@@ -12,7 +12,11 @@ pub(super) fn has_turn(subject: Subject, mode: Mode, turn: &Turn) -> bool {
     match (subject, turn) {
         _ if is_elsewhere => false,
         (_, Turn::Stop(stop) | Turn::Resume(stop)) => has_service(subject, stop.service),
+        (_, Turn::Obstacle { service, .. }) => has_service(subject, *service),
         (_, Turn::Refusal { .. }) | (Subject::Cluster, _) => true,
+        (_, Turn::Coordinator { group, .. } | Turn::Commits { group, .. }) => {
+            subject == Subject::Group(*group)
+        }
         (Subject::Quorum | Subject::Metadata, _) => is_of_controllers,
         (Subject::Voters(_), _) => {
             matches!(turn, Turn::Leader { .. } | Turn::StepDown { .. } | Turn::Truncation { .. })
@@ -29,8 +33,10 @@ pub(super) fn has_turn(subject: Subject, mode: Mode, turn: &Turn) -> bool {
     }
 }
 
+/// A caption speaks only of clients that exist. The result says what any other would have met.
 pub(super) fn has_service(subject: Subject, service: Service) -> bool {
     match subject {
+        _ if !service.access.has_client() => false,
         Subject::Quorum | Subject::Metadata | Subject::Voters(_) => false,
         Subject::Group(group) => service.access == Access::Reads(Some(Reader::Group(group))),
         _ => subject.partition().is_none_or(|own| own == service.partition),

@@ -5,9 +5,12 @@ use super::{causes, scope};
 use crate::caption::{self, Caption, distinct, rounded};
 use crate::outcome::state_label;
 use crate::words::{Word, Words};
-use kraftscope_core::account::{Access, Flow, Harm, HarmCause, HarmKind, Passage, Stop, Turn, TurningPoint};
+use kraftscope_core::account::{
+    Access, Flow, Harm, HarmCause, HarmKind, Passage, State, Stop, Turn, TurningPoint,
+};
 use kraftscope_core::beats::{Beat, Kind, Subject};
 use kraftscope_core::id::NodeId;
+use kraftscope_core::mode::Mode;
 use kraftscope_core::node::Command;
 use kraftscope_core::wire::ErrorCode;
 
@@ -24,6 +27,8 @@ pub(super) struct Narrator<'a> {
     pub(super) subject: Subject,
     /// The kind of beat that the sentences are added to.
     pub(super) kind: Kind,
+    /// The process whose timer that beat waits for.
+    pub(super) timer: Option<NodeId>,
     pub(super) passage: &'a Passage,
 }
 
@@ -56,9 +61,13 @@ impl Narrator<'_> {
         // A stop is repeated only while time passes.
         let is_new =
             |stop: &Stop| begun.iter().any(|point| matches!(&point.turn, Turn::Stop(own) if own == stop));
-        let lasting = Vec::from_iter(
-            stops.iter().copied().filter(|stop| matches!(self.kind, Kind::Wait | Kind::Idle) || is_new(stop)),
-        );
+        let has_news = |stop: &Stop| {
+            points
+                .iter()
+                .any(|point| matches!(point.turn, Turn::Obstacle { service, .. } if service == stop.service))
+        };
+        let is_repeated = |stop: &Stop| matches!(self.kind, Kind::Wait | Kind::Idle) && !has_news(stop);
+        let lasting = Vec::from_iter(stops.iter().copied().filter(|stop| is_repeated(stop) || is_new(stop)));
         let mut sentences = Vec::new();
         for is_absence in [false, true] {
             let own = Vec::from_iter(lasting.iter().copied().filter(|stop| stop.is_absence() == is_absence));
@@ -68,7 +77,7 @@ impl Narrator<'_> {
                 sentences.push(Sentence { caption: self.lasting(&own), points });
             }
         }
-        if self.kind == Kind::Idle && stops.is_empty() {
+        if matches!(self.kind, Kind::Wait | Kind::Idle) && stops.is_empty() {
             sentences.extend(self.slowness().map(|caption| Sentence { caption, points: Vec::new() }));
         }
         [news, sentences]
@@ -110,6 +119,22 @@ impl Narrator<'_> {
             Turn::Resume(stop) => {
                 Claim { is_of_reads: !stop.service.access.is_write(), ..claim("resumed", &[]) }
             }
+            Turn::Obstacle { state: State::OldLeader(leader), .. } => claim("old-leader", &[*leader]),
+            Turn::Obstacle { state, .. } => Claim {
+                args: vec![("state", state_label(self.words, *state, None))],
+                ..claim("obstacle", &[])
+            },
+            Turn::Coordinator { group, coordinator } => {
+                Claim { args: vec![("group", group.to_string())], ..claim("coordinator", &[*coordinator]) }
+            }
+            Turn::Commits { consumer, obstacle: Some(obstacle), .. } => Claim {
+                args: vec![("cause", causes::of_commits(self.words, *obstacle))],
+                ..claim("uncommitted", &[*consumer])
+            },
+            Turn::Commits { consumer, .. } => claim("commits", &[*consumer]),
+            Turn::TransactionTimeout { id } => {
+                Claim { args: vec![("id", id.to_string())], ..claim("transaction", &[]) }
+            }
             Turn::Leader { leader, .. } => claim("leader", &[*leader]),
             Turn::Leaderless { .. } => claim("leaderless", &[]),
             Turn::StepDown { leader, is_deposed: true, .. } => claim("deposed", &[*leader]),
@@ -127,6 +152,7 @@ impl Narrator<'_> {
             Turn::Owner { owner, .. } => claim("owner", &[*owner]),
             Turn::Harm(harm) => self.harm(harm),
             Turn::Truncation { broker, .. } => claim("truncated", &[*broker]),
+            Turn::Refusal { error: ErrorCode::RequestTimedOut, .. } => claim("timed-out", &[]),
             Turn::Refusal { command, error } => {
                 self.failure(["refused", "refused.why"], &[], *command, *error)
             }
@@ -183,6 +209,15 @@ impl Narrator<'_> {
         args.extend([("who", self.words.list(&who)), ("n", count.to_string())]);
         let is_obvious = self.is_obvious() || partitions.is_empty();
         args.push(("partition", services::partitions(self.words, partitions)));
+        let hindered = Vec::from_iter(turns().filter_map(|turn| match *turn {
+            Turn::Obstacle { service, has_peers, .. } => Some(Named { service, is_named: has_peers }),
+            _ => None,
+        }));
+        if !hindered.is_empty() {
+            let clients = distinct(hindered.iter().map(|it| it.service.access));
+            args.push(("what", services::what(self.words, &hindered, self.is_obvious())));
+            args.extend([("m", clients.len().to_string()), ("client", self.names(clients))]);
+        }
         let mut key = format!("story.{key}");
         if let Some(longest) = stops.iter().map(|stop| stop.span()).max() {
             args.extend([("what", self.what(&stops)), ("span", self.words.span(rounded(longest)))]);
@@ -202,8 +237,13 @@ impl Narrator<'_> {
     fn lasting(&self, stops: &[&Stop]) -> Caption {
         let latest = stops[0].latest();
         let has_one_state = stops.iter().all(|stop| stop.latest().state.name() == latest.state.name());
+        // A Raft group needs no controller, so there a broker's session explains nothing.
+        let is_explained = self.timer.is_some_and(|node| latest.state.nodes().contains(node))
+            && !matches!(latest.state, State::OldLeader(_))
+            && self.words.mode != Mode::KafkaRaft;
         let key = match self.kind {
             _ if stops[0].is_absence() => "story.absent",
+            Kind::Wait if has_one_state && !is_explained => "story.meanwhile.by",
             Kind::Wait => "story.meanwhile",
             _ if has_one_state => "story.blocked.by",
             _ => "story.blocked",
@@ -240,7 +280,10 @@ impl Narrator<'_> {
     }
 
     fn clients(&self, stops: &[&Stop]) -> String {
-        let all: Vec<Access> = distinct(stops.iter().map(|stop| stop.service.access));
+        self.names(distinct(stops.iter().map(|stop| stop.service.access)))
+    }
+
+    fn names(&self, all: Vec<Access>) -> String {
         self.words
             .join(&Vec::from_iter(all.into_iter().filter_map(|it| services::client_name(self.words, it))))
     }

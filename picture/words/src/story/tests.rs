@@ -10,6 +10,7 @@ use kraftscope_core::beats::{self, Finder, Position};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::wire::ErrorCode;
 use std::mem::discriminant;
 use test_support::runs::{self, Script};
 
@@ -150,6 +151,10 @@ fn matches_result(told: &Told) -> Result<(), String> {
 fn signs(turn: &Turn) -> (&'static [&'static str], Option<NodeId>) {
     match turn {
         Turn::Stop(_) | Turn::Resume(_) => (&["blocked", "resumed", "reading"], None),
+        Turn::Obstacle { .. } => (&["still"], None),
+        Turn::Coordinator { coordinator, .. } => (&["coordinator"], Some(*coordinator)),
+        Turn::Commits { consumer, .. } => (&["commit"], Some(*consumer)),
+        Turn::TransactionTimeout { .. } => (&["abort"], None),
         Turn::Leader { leader, .. } => (&["lead"], Some(*leader)),
         Turn::Leaderless { .. } => (&["lead", "offline"], None),
         Turn::StepDown { leader, .. } => (&["steps down", "no longer"], Some(*leader)),
@@ -159,16 +164,18 @@ fn signs(turn: &Turn) -> (&'static [&'static str], Option<NodeId>) {
         Turn::Owner { owner, .. } => (&["over"], Some(*owner)),
         Turn::Harm(harm) => match harm.kind {
             HarmKind::Lost | HarmKind::LostUnacknowledged => (&["lost"], None),
-            _ => (&["skips", "deleted", "twice", "order", "again", "not be written"], None),
+            _ => (&["skips", "deleted", "twice", "order", "second time", "not be written"], None),
         },
         Turn::Truncation { broker, .. } => (&["truncate", "discard"], Some(*broker)),
-        Turn::Refusal { .. } => (&["refused"], None),
+        Turn::Refusal { .. } => (&["refused", "time"], None),
         Turn::Exit { client, .. } => (&["fails for good", "fenced"], Some(*client)),
     }
 }
 
 fn is_complete(told: &Told) -> Result<(), String> {
-    for point in &told.points {
+    // A caption does not speak of a client that does not exist.
+    let is_real = |point: &&TurningPoint| !matches!(&point.turn, Turn::Stop(stop) | Turn::Resume(stop) if !stop.service.access.has_client());
+    for point in told.points.iter().filter(is_real) {
         let is_loss = point.turn.loss().is_some();
         let may_tell = |beat: &Beat| !is_loss || matches!(beat.kind, Kind::Loss | Kind::Idle);
         let mut later = told.beats.iter().filter(|(beat, _)| point.has_happened(beat.to));
@@ -219,6 +226,13 @@ fn is_consistent(told: &Told) -> Result<(), String> {
         require(!(has_failed && text.contains("does not poll")), || format!("at {}: {text}", beat.to.time))?;
         require(!(is_stopped && text.contains("keep flowing")), || format!("at {}: {text}", beat.to.time))?;
     }
+    for (beat, telling) in
+        told.beats.iter().filter(|(_, it)| it.caption.sentence().contains("removes it from the ISR"))
+    {
+        let mut isrs = told.timeline.partitions.values().flat_map(|own| &own.isr);
+        let has_changed = isrs.any(|it| (beat.from.time..=beat.to.time).contains(&it.start.time));
+        require(has_changed, || format!("at {}: {}", beat.to.time, telling.caption.sentence()))?;
+    }
     for point in told.points.iter().filter(|point| matches!(point.turn, Turn::Refusal { .. })) {
         let request = told
             .beats
@@ -262,6 +276,9 @@ fn hides_nothing(told: &Told) -> Result<(), String> {
                     || names.any(|(_, name)| sentence.contains(name));
                 sentence.to_lowercase().contains(role) && is_placed
             }),
+            Turn::Refusal { error: ErrorCode::RequestTimedOut, .. } => {
+                verdict.contains("timed out") || verdict.contains("TIMED_OUT")
+            }
             Turn::Refusal { .. } => verdict.contains("refused"),
             Turn::Exit { .. } => verdict.contains("fatal"),
             _ => true,
@@ -325,6 +342,40 @@ fn every_ordinary_run_tells_its_turning_points() {
 #[test]
 fn runs_with_groups_refusals_and_broken_disks_tell_their_turning_points() {
     check_all(&test_support::sample(runs::varied(), 17));
+}
+
+#[test]
+fn runs_with_handovers_coordinators_and_sites_tell_their_turning_points() {
+    check_all(&test_support::sample(runs::takeovers(), 7));
+}
+
+/// The captions of a run's story, one on each line.
+fn captions(script: &str) -> String {
+    let told = Told::of(&script.replace("; ", "\n")).expect("a run");
+    told.beats.iter().map(|(_, telling)| telling.caption.sentence() + "\n").collect()
+}
+
+#[test]
+fn an_effect_is_told_with_its_cause() {
+    let writes = "topic a replicas 3 first-broker 1; producer topics a interval 1s";
+    let group = format!("set offsets.topic.num.partitions 1; {writes}; consumer topics a group g");
+    let cases = [
+        ("seed 2; topic a replicas 3", "run 2s; pause controller 9s; run 14s", "but cannot commit that"),
+        (writes, "run 2s; shutdown controller; run 8s", "resigns and names its successors"),
+        (writes, "run 2s; shutdown controller; run 8s", "shuts down"),
+        (writes, "run 2500ms; isolate broker-1; run 45s", "Producer 1 still uses broker 1"),
+        (writes, "run 2500ms; slow broker-3 2s; run 20s", "Broker 3 is slow"),
+        (&group, "run 12s; crash leader:__consumer_offsets-0; run 20s", "is now the coordinator of group g"),
+        (
+            &format!("brokers 4; {}", group.replace("broker 1", "broker 4")),
+            "run 20s; cut consumer-1 leader:__consumer_offsets-0; run 20s",
+            "cannot commit its offsets",
+        ),
+    ];
+    for (cluster, actions, expected) in cases {
+        let text = captions(&format!("{cluster}; ----; until ready; {actions}"));
+        assert!(text.to_lowercase().contains(&expected.to_lowercase()), "{actions}:\n{text}");
+    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The user's actions on the cluster. Every input method produces the same actions, and each can be undone.
 
+use super::elections::Election;
 use super::experiment::{self, Scope};
 use super::job::Job;
 use super::{Context, Effect, Model, Notice, Overlay, Popup};
@@ -41,6 +42,8 @@ pub enum ActMsg {
     FollowSuggestion,
     /// Cause a split vote, and pause in the close-up of its election.
     SplitVote,
+    /// Stage this election.
+    Stage(Election),
     /// Act on the open message, at a time when it is in flight.
     Intercept(Action),
     /// Skip to the event that makes this condition true, and play its beat.
@@ -105,6 +108,7 @@ impl Model {
             ActMsg::LoseAcknowledgement(producer) => self.lose_acknowledgement(producer),
             ActMsg::FollowSuggestion => self.follow_suggestion(),
             ActMsg::SplitVote => self.split_vote(),
+            ActMsg::Stage(election) => self.stage_election(election),
             ActMsg::Intercept(action) => self.intercept(action),
             ActMsg::SkipUntil(condition) => self.skip_until(&condition),
             ActMsg::Line(line) => match self.session.read(&line) {

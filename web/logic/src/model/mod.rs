@@ -13,6 +13,7 @@ mod checks;
 mod clients;
 mod context;
 pub mod coursework;
+pub mod elections;
 #[cfg(test)]
 mod error_tests;
 pub mod excursion;

@@ -9,7 +9,7 @@ use super::{ActMsg, Model, Notice};
 use crate::model::experiment;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::{History, Replay};
-use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_core::id::{NodeId, Offset, StepId};
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::node::{Command, Loss, Timer};
 use kraftscope_core::note::Note;
@@ -31,15 +31,19 @@ const ELECTION_SPAN: Span = Span::secs(1);
 const HEAD_START: Span = Span::millis(400);
 
 /// A member of the controller quorum or of a partition's Raft group.
-struct Voter {
-    id: NodeId,
-    is_up: bool,
-    is_leader: bool,
+#[derive(Clone, Copy, Default)]
+pub(super) struct Voter {
+    pub(super) id: NodeId,
+    pub(super) is_up: bool,
+    pub(super) is_leader: bool,
+    /// Its log end offset and its high watermark.
+    pub(super) end: Offset,
+    pub(super) hw: Option<Offset>,
 }
 
 impl Model {
-    /// The scene of the election that can be split. Brokers race for ZooKeeper's `/controller` without voting.
-    pub fn split_vote_scene(&self) -> Option<Subject> {
+    /// The scene of the election that can be staged. Brokers race for ZooKeeper's `/controller` without voting.
+    pub fn election_scene(&self) -> Option<Subject> {
         let view = self.session.view();
         let is_free = !self.is_guided() && self.permissions().seek_to_act && !self.session.is_fed();
         if !is_free || view.mode.metadata() == MetadataPlane::ZooKeeper {
@@ -56,7 +60,7 @@ impl Model {
     }
 
     pub(super) fn split_vote(&mut self) {
-        let Some(scene) = self.split_vote_scene() else { return };
+        let Some(scene) = self.election_scene() else { return };
         let withdrawn = experiment::withdraw_follow_up(self);
         let (event, actions) = match plan(self.session.history(), scene) {
             Ok(plan) => plan,
@@ -147,7 +151,7 @@ pub fn is_likely(view: &ClusterView) -> bool {
     can_tie && !is_handing_over && actions(view, Subject::Quorum, 2).is_some()
 }
 
-fn voters(view: &ClusterView, scene: Subject) -> Vec<Voter> {
+pub(super) fn voters(view: &ClusterView, scene: Subject) -> Vec<Voter> {
     if scene == Subject::Quorum {
         let controllers = view.controllers.iter().filter(|it| it.voter);
         return controllers
@@ -155,6 +159,8 @@ fn voters(view: &ClusterView, scene: Subject) -> Vec<Voter> {
                 id: it.id,
                 is_up: it.health == Health::Up,
                 is_leader: it.role == QuorumRole::Leader,
+                end: it.log.end,
+                hw: it.log.hw,
             })
             .collect();
     }
@@ -164,6 +170,8 @@ fn voters(view: &ClusterView, scene: Subject) -> Vec<Voter> {
             id: it.broker,
             is_up: it.health == Health::Up,
             is_leader: it.raft.as_ref().is_some_and(|raft| raft.role == RaftRoleView::Leader),
+            end: it.log.end,
+            hw: it.log.hw,
         })
         .collect()
 }

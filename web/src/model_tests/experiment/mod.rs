@@ -134,7 +134,7 @@ fn losing_a_record_with_acks_1_takes_five_clicks_besides_the_steps() {
     act(&mut model, "acks producer-1 1");
     step_to(&mut model, Kind::Append);
     choose_fault(&mut model, "crash-leader");
-    assert!(text(&model).starts_with("Broker 1 is down, but 2 copies of offset 12 have already left."));
+    assert!(text(&model).starts_with("Broker 1 is down, but 2 copies of offset 3 have already left."));
     press(&mut model, "lose-copies");
     assert_eq!(text(&model).trim(), "The messages from broker 1 to brokers 2 and 3 are lost.");
     let result = step_to_result(&mut model).pop().unwrap();

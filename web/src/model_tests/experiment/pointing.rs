@@ -149,14 +149,14 @@ fn every_entry_of_break_something_sends_one_record_and_stops_at_most_once_before
 }
 
 #[test]
-fn the_first_screen_writes_until_its_visitor_breaks_something() {
+fn the_first_screen_keeps_writing_after_its_visitor_breaks_something() {
     let mut model = Model::welcoming(Lang::English, Theme::Auto);
     watch(&mut model, 30);
     assert!(is_steady(&model.session.view()));
     let before = model.session.view().producers[0].acknowledged;
     model.send(ActMsg::Do(model.session.read("crash broker-1").unwrap()));
     watch(&mut model, 90);
-    assert_eq!(model.session.view().producers[0].acknowledged, before + 1);
+    assert!(model.session.view().producers[0].acknowledged > before + 5 && is_steady(&model.session.view()));
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn the_record_that_has_waited_is_seen_being_committed_under_steady_traffic() {
     choose_fault(&mut model, "slow-follower");
     let seen = step_to_result(&mut model);
     let left = seen.iter().position(|caption| caption.contains("Broker 2 leaves the ISR")).unwrap();
-    assert!(seen[left + 1].contains("committed") && seen[left + 1].contains(" 12"), "{seen:#?}");
+    assert!(seen[left + 1].contains("committed") && seen[left + 1].contains("offsets 3"), "{seen:#?}");
 }
 
 #[test]

@@ -52,7 +52,7 @@ fn field((name, value): &(&'static str, String)) -> Html {
 }
 
 /// An action as an entry.
-pub(super) fn line(label: String, item: &Item, onclick: Callback<MouseEvent>, is_menu: bool) -> Html {
+pub(super) fn line(label: Html, item: &Item, onclick: Callback<MouseEvent>, is_menu: bool) -> Html {
     html! {
         <li role={is_menu.then_some("none")}>
             <button role={is_menu.then_some("menuitem")} class="menu-item" data-testid={format!("do-{}", item.name)} data-harm={item.harm.to_string()} {onclick}>{ label }</button>
@@ -89,7 +89,8 @@ pub(super) fn Menu(MenuProps { lang, at, menu, send }: &MenuProps) -> Html {
     entries.extend(
         (menu.first.is_empty() && menu.fields.is_empty()).then(|| remark("note", tr(lang, "menu.nothing"))),
     );
-    entries.extend(items.map(|item| line(menu.label(item, lang), item, send.on_click(item.msg()), true)));
+    entries
+        .extend(items.map(|item| line(menu.label(item, lang).into(), item, send.on_click(item.msg()), true)));
     if !*is_open && !menu.rest.is_empty() {
         let onclick = move |_| open.set(true);
         entries.push(html! {

@@ -206,21 +206,42 @@ impl List<'_> {
         if menu::demonstrated_partition(model).is_some() {
             self.entries.push(text("li", "note", tr(self.lang, "menu.sends-record")));
         }
-        self.items(menu::faults(model));
+        let items = menu::faults(model);
+        if model.is_comparing() || model.is_guided() {
+            self.items(items);
+            return "toolbar.break";
+        }
+        for own in items.chunk_by(|one, next| menu::Topic::of(one) == menu::Topic::of(next)) {
+            let heading = tr(self.lang, menu::Topic::of(&own[0]).key());
+            let lines = own.iter().map(|item| {
+                let note = item.note(self.lang).map(|note| text("span", "note", note));
+                line(html! { <>{ item.label(self.lang) }{ for note }</> }, item, self.on_choice(item), false)
+            });
+            let group = html! {
+                <li class="menu-topic">
+                    { text("p", "caps", heading.clone()) }
+                    <ul aria-label={heading}>{ for lines }</ul>
+                </li>
+            };
+            self.entries.push(group);
+        }
         "toolbar.break"
     }
 
     fn items(&mut self, items: Vec<menu::Item>) {
         for item in items {
-            let send = self.send.clone();
-            let msg = item.msg();
-            let close = PageMsg::Close;
-            let onclick = Callback::from(move |_| {
-                send.now(close.clone());
-                send.now(msg.clone());
-            });
-            self.entries.push(line(item.label(self.lang), &item, onclick, false));
+            self.entries.push(line(item.label(self.lang).into(), &item, self.on_choice(&item), false));
         }
+    }
+
+    /// Closes the menu, and sends the item's message.
+    fn on_choice(&self, item: &menu::Item) -> Callback<MouseEvent> {
+        let send = self.send.clone();
+        let msg = item.msg();
+        Callback::from(move |_| {
+            send.now(PageMsg::Close);
+            send.now(msg.clone());
+        })
     }
 
     fn speed(&mut self, model: &Model) -> &'static str {

@@ -1,11 +1,13 @@
 //! The turning points that single events report in their notes.
 
+use super::commits::CommitTracker;
 use super::{Turn, TurningPoint};
+use crate::account::{coordinator_partition, is_deposed};
 use crate::history::Position;
 use crate::sim::{Sim, Step};
 use crate::world::action::Action;
 use alloc::vec::Vec;
-use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeList, TopicPartition};
+use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeKind, NodeList, Text, TopicPartition};
 use kraftscope_protocol::mode::{Mode, ReplicationPlane};
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::Note;
@@ -19,6 +21,8 @@ pub(in crate::account) struct EventTracker {
     /// The latest epoch that a broker has led in, and that broker until it gives up or is replaced by none.
     leaders: ShortMap<TopicPartition, (Option<NodeId>, LeaderEpoch)>,
     isrs: ShortMap<TopicPartition, NodeList>,
+    coordinators: ShortMap<Text, NodeId>,
+    commits: CommitTracker,
     command: Option<Command>,
     is_raft: bool,
     has_zookeeper: bool,
@@ -28,7 +32,11 @@ impl EventTracker {
     pub(in crate::account) fn new(sim: &Sim) -> EventTracker {
         let world = sim.world();
         let partitions = || world.truth().into_iter().flat_map(|image| image.partitions.keys().copied());
+        let groups = world.genesis.consumers.iter().filter_map(|consumer| consumer.group);
+        let coordinator = |group| Some((group, world.leader_of(coordinator_partition(sim, group)?)?.0?));
         EventTracker {
+            coordinators: groups.filter_map(coordinator).collect(),
+            commits: CommitTracker::default(),
             points: Vec::new(),
             leaders: partitions().filter_map(|id| Some((id, world.leader_of(id)?))).collect(),
             isrs: partitions().filter_map(|id| Some((id, world.registration(id)?.isr))).collect(),
@@ -42,20 +50,35 @@ impl EventTracker {
         &self.points
     }
 
-    pub(in crate::account) fn observe(&mut self, step: &Step) {
+    pub(in crate::account) fn observe(&mut self, sim: &Sim, step: &Step) {
         if let Some(Action::Ask(command) | Action::Call(_, command)) = step.action {
             self.command = Some(command);
         }
         for &note in &step.notes {
-            if let Some(turn) = self.turn(step, note) {
+            if let Some(turn) = self.turn(sim, step, note) {
                 self.points.push(TurningPoint { at: Position { event: step.event, time: step.time }, turn });
             }
         }
     }
 
-    fn turn(&mut self, step: &Step, note: Note) -> Option<Turn> {
+    fn turn(&mut self, sim: &Sim, step: &Step, note: Note) -> Option<Turn> {
         let node = step.node;
         Some(match note {
+            Note::IsrChanged { .. } | Note::PartitionLeaderless { .. } if is_deposed(sim, node?) => {
+                return None;
+            }
+            Note::RecordsConsumed { .. } => {
+                return self.commits.on_read(sim, node.filter(|node| node.kind() == NodeKind::Consumer)?);
+            }
+            Note::CoordinatorFound { group, coordinator } => {
+                // A broker with old metadata can still name the previous coordinator.
+                let current = sim.world().leader_of(coordinator_partition(sim, group)?)?.0?;
+                if current != coordinator || self.coordinators.insert(group, coordinator)? == coordinator {
+                    return None;
+                }
+                Turn::Coordinator { group, coordinator }
+            }
+            Note::TransactionTimedOut { id, .. } => Turn::TransactionTimeout { id },
             Note::BecameLeader { partition, epoch, .. }
             | Note::RaftLeaderElected { partition, epoch, .. } => {
                 let known = self.leaders.entry(partition).or_default();

@@ -4,16 +4,18 @@
 //! and a run that is still playing has the same points as its recording. That is why a stop is dated a little after it
 //! began.
 
+mod commits;
 mod events;
 mod stops;
 mod story;
 
+pub use commits::CommitObstacle;
 pub(super) use events::EventTracker;
 pub use stops::{Access, MIN_STOP, Service, Stop};
 pub use story::{Passage, Story};
 
 use super::timeline::FLEETING;
-use super::{Account, Harm, HarmCause, HarmKind, Ledger, Remedy, Timeline};
+use super::{Account, Harm, HarmCause, HarmKind, Interval, Ledger, Remedy, State, Timeline};
 use crate::history::Position;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -40,6 +42,8 @@ pub enum Turn {
     Stop(Stop),
     /// They get through again.
     Resume(Stop),
+    /// Another obstacle keeps a stop going. `has_peers` is as in a [`Stop`].
+    Obstacle { service: Service, state: State, has_peers: bool },
     /// A broker starts to lead in the place of another, or of none.
     Leader { partition: TopicPartition, leader: NodeId },
     /// The controller finds no replica that may lead.
@@ -56,6 +60,12 @@ pub enum Turn {
     Vacancy { lacks_majority: bool },
     /// A member of a group gets a partition.
     Owner { group: Text, partition: TopicPartition, owner: NodeId },
+    /// A group's consumer finds that another broker coordinates it.
+    Coordinator { group: Text, coordinator: NodeId },
+    /// A consumer keeps reading but cannot commit its offsets, or it can again.
+    Commits { group: Text, consumer: NodeId, obstacle: Option<CommitObstacle> },
+    /// A coordinator aborts a transaction that has been open for too long.
+    TransactionTimeout { id: Text },
     /// Records are lost, stored again, read again, skipped or reported as failed.
     Harm(Harm),
     /// A replica discards the records in which its log has diverged.
@@ -86,6 +96,7 @@ impl Turn {
     pub const fn partition(&self) -> Option<TopicPartition> {
         match self {
             Turn::Stop(stop) | Turn::Resume(stop) => Some(stop.service.partition),
+            Turn::Obstacle { service, .. } => Some(service.partition),
             Turn::Leader { partition, .. }
             | Turn::Leaderless { partition }
             | Turn::StepDown { partition, .. }
@@ -96,6 +107,9 @@ impl Turn {
             Turn::Controller(_)
             | Turn::ControllerBack(_)
             | Turn::Vacancy { .. }
+            | Turn::Coordinator { .. }
+            | Turn::Commits { .. }
+            | Turn::TransactionTimeout { .. }
             | Turn::Refusal { .. }
             | Turn::Exit { .. } => None,
         }
@@ -133,11 +147,31 @@ fn merge(
     points.extend(vacancies(timeline, events, end));
     points.extend(ledger.turning_points());
     for stop in stops {
+        points.extend(obstacles(&stop));
         points.extend(stop.resumption().map(|at| TurningPoint { at, turn: Turn::Resume(stop.clone()) }));
         points.push(TurningPoint { at: stop.noticed(), turn: Turn::Stop(stop) });
     }
     points.order_by(|point| (point.at.time, point.at.event));
     points
+}
+
+/// The later obstacles of a stop that a record has met, if they last as long as a stop must.
+fn obstacles(stop: &Stop) -> Vec<TurningPoint> {
+    let Stop { service, has_peers, .. } = *stop;
+    if !service.access.has_client() {
+        return Vec::new();
+    }
+    let mut lasting = Vec::from_iter(stop.intervals.iter().filter(|it| it.span() >= MIN_STOP));
+    lasting.dedup_by_key(|it| it.state.name());
+    let is_news = |it: &&Interval| {
+        it.start.time > stop.noticed().time && (it.has_records || !service.access.is_write())
+    };
+    let changes = lasting.into_iter().filter(is_news);
+    let point = |it: &Interval| TurningPoint {
+        at: Position { time: it.start.time + MIN_STOP, ..it.start },
+        turn: Turn::Obstacle { service, state: it.state, has_peers },
+    };
+    changes.map(point).collect()
 }
 
 /// A copy that is on its way can still save what a broker has lost with its memory or its disk.

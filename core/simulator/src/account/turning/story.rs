@@ -117,7 +117,7 @@ impl Trackers {
         while self.replay.event() < event && self.replay.advance_or_simulate(history) {
             self.timeline.observe(self.replay.sim(), self.replay.step());
             self.ledger.observe(self.replay.sim(), self.replay.step());
-            self.events.observe(self.replay.step());
+            self.events.observe(self.replay.sim(), self.replay.step());
         }
     }
 

@@ -1,6 +1,7 @@
 //! Decides which facts are folded into the background of a beat, and which stand out even in a steady workload.
 
 use super::{Search, Stretch};
+use crate::account;
 use crate::beats::finder::USUAL_IDLE_SPAN;
 use crate::beats::grouping::MERGE_WINDOW;
 use crate::beats::repeats::Repeats;
@@ -12,7 +13,10 @@ use crate::world::step::Delivered;
 use alloc::vec::Vec;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::Note;
-use kraftscope_protocol::time::Span;
+use kraftscope_protocol::time::{Span, Time};
+
+/// A copy that was on its way has arrived within this time.
+const LOSS_SPAN: Span = Span::millis(200);
 
 impl Search {
     pub(super) fn find_repeats(&mut self, history: &History) {
@@ -31,7 +35,7 @@ impl Search {
             parts.retain(|part| !self.repeats.has(part) && !is_timeout(part));
         }
         if self.finder.omits_routine {
-            parts.retain(|part| !self.is_echo(history, part));
+            parts.retain(|part| !self.is_echo(part));
         }
         if self.finder.omits_attempts {
             parts.retain(|part| !is_attempt_or_reply(part));
@@ -46,23 +50,31 @@ impl Search {
         }
     }
 
-    /// Whether a fact only repeats, for another node or partition, what a beat has just shown.
-    fn is_echo(&self, history: &History, part: &Part) -> bool {
+    /// Whether a fact only repeats or announces what another beat shows.
+    fn is_echo(&self, part: &Part) -> bool {
         match part.note() {
             // The controller's refusal has a beat.
             Some(Note::IsrChangeRejected { .. }) => self.classifier.subject == Subject::Cluster,
-            Some(Note::IsrExpandProposed { partition, joining, .. })
-                if self.classifier.subject == Subject::Cluster && !self.is_open() =>
-            {
-                let recent =
-                    self.earlier_notes(history).take_while(|log| log.time + USUAL_IDLE_SPAN >= part.at.time);
-                recent.into_iter().any(|log| {
-                    matches!(log.note, Note::IsrExpandProposed { partition: other, joining: same, .. }
-                        if other != partition && same == joining && self.classifier.covers(other))
-                })
-            }
+            // The change of the ISR follows at once.
+            Some(Note::IsrExpandProposed { .. }) => self.classifier.subject == Subject::Cluster,
+            // The failed pre-vote has had its beat.
+            Some(Note::BecameQuorumFollower { .. }) => self.replay.step().notes.iter().any(|note| {
+                matches!(note, Note::ElectionLost { pre_vote: true, .. } | Note::ElectionTimedOut { .. })
+            }),
             _ => false,
         }
+    }
+
+    /// The end of a short beat in which the loss from the latest crash can be told, before the wait for a failover.
+    pub(super) fn find_loss(&self, history: &History) -> Option<Time> {
+        let from = self.beat.from;
+        let is_destructive =
+            |note: &Note| matches!(note, Note::Crashed { lost: 1.., .. } | Note::DiskReplaced { .. });
+        let is_fresh = self.finder.omits_routine
+            && from.event <= history.end()
+            && history.time_of(from.event) == Some(from.time)
+            && history.notes_of(from.event).any(is_destructive);
+        (is_fresh && account::lost_count(self.replay.sim()) > 0).then_some(from.time + LOSS_SPAN)
     }
 
     /// Whether the time until the next fact is too short and too uneventful for a beat of its own.

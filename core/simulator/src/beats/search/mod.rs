@@ -80,8 +80,10 @@ pub struct Search {
     wrote_elsewhere: bool,
     /// The latest batch that a producer retried before the beat's first fact.
     resent: Option<Part>,
-    /// The divergences that leaders have reported since the beat began.
-    diverged: Vec<NoteLog>,
+    /// The divergences and the successors that leaders have reported since the beat began.
+    reports: Vec<NoteLog>,
+    /// The time by which the loss that the previous beat has caused is certain. It ends an idle beat.
+    loss_due: Option<Time>,
     /// The time at which `running` and `workload_is_routine` become stale.
     refresh_at: Time,
     /// Whether the workload's records count as routine traffic.
@@ -131,7 +133,8 @@ impl Search {
             seen: running.clone(),
             wrote_elsewhere: false,
             resent: None,
-            diverged: Vec::new(),
+            reports: Vec::new(),
+            loss_due: None,
             running,
             refresh_at: from.time + REFRESH,
             workload_is_routine,
@@ -153,6 +156,9 @@ impl Search {
         if self.finder.omits_repeats && self.replay.event() == self.beat.from.event {
             self.find_repeats(history);
         }
+        if self.replay.event() == self.beat.from.event {
+            self.loss_due = self.find_loss(history);
+        }
         for _ in 0..budget {
             let last = Position {
                 event: self.replay.event(),
@@ -169,7 +175,7 @@ impl Search {
             if !has_event {
                 return self.finish(history, last);
             }
-            self.note_divergences();
+            self.note_reports();
             let found = if self.is_open() { self.extend(history) } else { self.open(history, last.event) };
             if let Some(found) = found {
                 return found;
@@ -189,10 +195,15 @@ impl Search {
         timers
     }
 
-    fn note_divergences(&mut self) {
+    fn note_reports(&mut self) {
         let Step { event, time, node, .. } = *self.replay.step();
-        let notes = self.replay.step().notes.iter().filter(|note| matches!(note, Note::LogDiverged { .. }));
-        self.diverged.extend(notes.map(|&note| NoteLog { event, time, node, note }));
+        let notes = self
+            .replay
+            .step()
+            .notes
+            .iter()
+            .filter(|note| matches!(note, Note::LogDiverged { .. } | Note::SuccessorChosen { .. }));
+        self.reports.extend(notes.map(|&note| NoteLog { event, time, node, note }));
     }
 
     fn is_open(&self) -> bool {
@@ -227,6 +238,9 @@ impl Search {
 
     /// Handles an event before the beat's first fact. `previous` is the event before it.
     fn open(&mut self, history: &History, previous: StepId) -> Option<Progress> {
+        if let Some(time) = self.loss_due.filter(|due| self.replay.step().time > *due) {
+            return Some(self.lapse(Position { event: previous, time }, None, None));
+        }
         let (parts, kind) = self.facts(history);
         if self.finder.has_late_messages && previous == self.beat.from.event {
             self.resent = self.retry_in_flight(history);
@@ -276,8 +290,12 @@ impl Search {
         let now = self.timers();
         let is_intervention =
             self.replay.step().notes.iter().any(|note| note.row().lane == Some(NoteLane::Faults));
-        let stopped =
-            |countdown: &&Countdown| is_intervention || self.replay.step().node == Some(countdown.node);
+        // A process that resumes renews no session but its own.
+        let is_resumption = matches!(self.replay.step().action, Some(Action::Resume(_)));
+        let stopped = |countdown: &&Countdown| {
+            (is_intervention && !(is_resumption && countdown.timeout == Timeout::BrokerSession))
+                || self.replay.step().node == Some(countdown.node)
+        };
         let known = self.running.iter().find(|timer| now.contains(timer) || stopped(timer));
         // A poll timer starts with an action, so one that is not known yet did not explain the wait.
         let is_older = |countdown: &&Countdown| {
@@ -319,6 +337,7 @@ impl Search {
             view: &self.classifier.view,
             net: self.replay.sim().net(),
             metadata: self.metadata.as_ref(),
+            is_terse: self.finder.omits_routine,
         }
     }
 
@@ -362,13 +381,24 @@ impl Search {
         let earlier_read = self.beat.main().find_map(|part| self.earlier_read(history, part));
         self.beat.background.extend(earlier_read);
         if let Some(after) = &self.after {
-            let state: Vec<_> =
-                self.beat.main().filter_map(|part| background::of_state(part, before, after.sim())).collect();
+            let state: Vec<_> = self
+                .beat
+                .main()
+                .enumerate()
+                .filter_map(|(index, part)| background::of_state(part, index == 0, before, after.sim()))
+                .collect();
             self.beat.background.extend(state);
         }
-        if self.beat.parts.iter().any(|part| matches!(part.kind, Some(Kind::Ballot | Kind::Truncate))) {
-            let mut earlier: Vec<NoteLog> = self.diverged.iter().rev().copied().collect();
-            earlier.extend(self.recent_notes(history));
+        if self.beat.parts.iter().any(|part| {
+            matches!(
+                part.kind,
+                Some(Kind::PreVote | Kind::Candidate | Kind::Ballot | Kind::Activate | Kind::Truncate)
+            )
+        }) {
+            let mut earlier: Vec<NoteLog> = self.reports.iter().rev().copied().collect();
+            // The last commit of the previous leader can be a long outage ago.
+            let count = if self.beat.kind == Kind::Activate { EARLIER_NOTES } else { RECENT_NOTES };
+            earlier.extend(self.earlier_notes(history).take(count).copied());
             let background = background::of(&self.beat, before, &earlier);
             self.beat.background.extend(background);
         }
@@ -443,7 +473,8 @@ impl Search {
                 Vec::from([background::of_obstacle(obstacle, self.beat.from, to)])
             }
             _ => Vec::from_iter(
-                countdown.and_then(|it| background::of_former_member(it, &self.classifier.view, to)),
+                countdown
+                    .and_then(|it| background::of_wait(it, subject.partition(), &self.classifier.view, to)),
             ),
         };
         Progress::Found(

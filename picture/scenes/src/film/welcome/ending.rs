@@ -52,8 +52,10 @@ pub fn ending(history: &History, view: &ClusterView, words: &Words<'_>) -> Optio
         }
         Action::Crash(..) => {
             let takeover = first(|log| matches!(log.note, Note::ControllerActivated { .. }))?;
-            first(|log| matches!(log.note, Note::ProduceAcknowledged { .. }))
-                .filter(|it| it.time < press.time + producer.interval + WRITE_SPAN)?;
+            let next_write = first(|log| matches!(log.note, Note::ProduceAcknowledged { .. }));
+            if next_write.map_or(history.now(), |it| it.time) > press.time + producer.interval + WRITE_SPAN {
+                return None;
+            }
             ("election", takeover.node?, 0, takeover.time)
         }
         _ => return None,

@@ -4,7 +4,7 @@ use super::subject;
 use kraftscope_core::account::{Passage, Turn};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Span;
-use kraftscope_core::view::{ClusterView, Health};
+use kraftscope_core::view::{ClusterView, Health, QuorumRole};
 use kraftscope_core::world::action::Action;
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
@@ -44,7 +44,7 @@ pub fn meanwhile(words: &Words<'_>, view: &ClusterView, standing: &Passage) -> C
     let running = || view.controllers.iter().filter(|it| it.health == Health::Up);
     let has_controller = running().any(|it| it.active);
     if !has_controller && 2 * running().count() > view.controllers.len() {
-        let is_asking = running().any(|it| !it.granted.is_empty());
+        let is_asking = running().any(|it| it.role != QuorumRole::Follower);
         return say(words, if is_asking { "candidate" } else { "wait.quorum-fetch" }, &[], &[]);
     }
     if has_controller && let Some((broker, limit)) = silent_broker(view) {

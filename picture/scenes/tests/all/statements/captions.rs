@@ -58,7 +58,9 @@ fn waits(key: &str, sentence: &Sentence, Moment { beat, before, after, .. }: &Mo
     };
     Some(match key {
         "wait.zookeeper-session" => before.zookeeper_sessions(node()) + after.zookeeper_sessions(node()) > 0,
-        "wait.broker-session" => [before, after].iter().any(|truth| truth.broker(node()).session.is_some()),
+        "wait.broker-session" | "wait.misdirected" => {
+            [before, after].iter().any(|truth| truth.broker(node()).session.is_some())
+        }
         "wait.quorum-fetch" | "wait.raft-election" | "wait.election" => {
             !in_touch(before) || !in_touch(after) || !after.is(node(), "Follower")
         }
@@ -67,6 +69,10 @@ fn waits(key: &str, sentence: &Sentence, Moment { beat, before, after, .. }: &Mo
                 .peers(node())
                 .filter(|it| after.talks(node(), *it) && after.leader_of(*it) == Some(node()));
             2 * followers.count() <= after.peers(node()).count()
+        }
+        "wait.slow-follower" => {
+            before.broker(node()).slowed.0 > 0
+                || before.view.links.iter().any(|it| it.delay.0 > 0 && [it.from, it.to].contains(&node()))
         }
         "wait.replica-lag" => after.row().copies.iter().any(|leader| {
             leader.followers.iter().any(|it| it.broker == node() && it.leo != Some(leader.log.end))
@@ -207,8 +213,8 @@ fn membership(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Mom
         "propose.expand.why" => {
             everyone(sentence, |it| Some(after.log(it).end) >= after.log(sentence.node("at")).hw)
         }
-        "isr.expand" => everyone(sentence, |it| row.isr.contains(it)),
-        "isr.shrink" => everyone(sentence, |it| !row.isr.contains(it)),
+        "isr.expand" | "isr.expand.several" => everyone(sentence, |it| row.isr.contains(it)),
+        "isr.shrink" | "isr.shrink.several" => everyone(sentence, |it| !row.isr.contains(it)),
         "isr" | "isr.expand.why" | "isr.shrink.why" => {
             row.isr.same_members(&sentence.nodes("isr").into_iter().collect())
         }

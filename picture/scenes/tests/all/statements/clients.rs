@@ -103,8 +103,8 @@ pub(super) fn groups(key: &str, sentence: &Sentence, Moment { before, after, .. 
                 member.expires.is_some_and(|due| due <= after.view.now) || group.state != "Stable"
             })
         }),
-        "assign" => is_difference(after, before),
-        "revoke" => is_difference(before, after),
+        "assign" | "assign.idle" => is_difference(after, before),
+        "revoke" | "revoke.fenced" => is_difference(before, after),
         "plan" | "plan.why" => after.view.groups.iter().any(|group| {
             u64::from(group.epoch) == sentence.number("generation")
                 && group.members.len() as u64 == sentence.number("members")

@@ -242,5 +242,5 @@ fn candidates_that_meet_with_different_epochs_are_not_a_split_vote() {
     let mut beats = Finder::new(Subject::Cluster).between(&history, stretch, false);
     beats.retain(|beat| beat.notes().any(is_outdated));
     let text = crate::runs::told(&history, &beats);
-    assert!(!text.is_empty() && !text.contains("each is refused"), "{text}");
+    assert!(!text.is_empty() && !text.contains(" tie "), "{text}");
 }

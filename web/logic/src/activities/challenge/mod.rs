@@ -293,7 +293,8 @@ impl Activity for ChallengeState {
             (None, name) => format!("challenge {name}"),
         };
         // The student's own solution stays until they restart, except in homework, which has its answer.
-        let is_over = self.shown || (self.solved.is_some() && self.homework.is_some());
+        let is_homework = self.homework.is_some() || model.homework_item().is_some();
+        let is_over = self.shown || (self.solved.is_some() && is_homework);
         let progress = if is_over { 0 } else { self.moves(model) + self.hints };
         Attempt::at(&name, progress as u32, model)
     }

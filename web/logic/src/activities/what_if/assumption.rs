@@ -3,6 +3,7 @@
 use super::variation::Variation;
 use crate::i18n::words::Words;
 use crate::i18n::{actions, message};
+use crate::model::elections::Election;
 use crate::run::roles::targets;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::NodeId;
@@ -36,6 +37,7 @@ pub(super) enum Change {
     /// This controller's timer runs out.
     Timeout(NodeId),
     SplitVote,
+    Election(Election),
     /// Scenario text, for an assumption that takes time.
     Lines(Vec<String>),
     /// The same script runs on another cluster.
@@ -84,7 +86,7 @@ impl Assumption {
                 .map(|action| actions::label(words, action).trim_end_matches(['.', '。']).to_owned()),
             Change::Message { api, is_request, .. } => Some(message::title(words, api, *is_request)),
             Change::Setup(variation) => Some(variation.value(words)),
-            Change::Timeout(_) | Change::SplitVote | Change::Lines(_) => None,
+            Change::Timeout(_) | Change::SplitVote | Change::Election(_) | Change::Lines(_) => None,
         };
         let name = |index: usize| self.nodes.get(index).map(|node| words.node(*node)).unwrap_or_default();
         let args = [("node", name(0)), ("other", name(1)), ("value", value.unwrap_or_default())];
@@ -102,7 +104,7 @@ impl Assumption {
                 _ => "processes",
             },
             Change::Message { .. } | Change::Timeout(_) | Change::SplitVote => "network",
-            Change::Lines(_) => "processes",
+            Change::Election(_) | Change::Lines(_) => "processes",
         }
     }
 
@@ -131,7 +133,7 @@ impl Assumption {
             _ if is_repair => 5,
             Change::Actions(_) | Change::Setup(_) => 2,
             Change::Timeout(_) | Change::SplitVote => 3,
-            Change::Lines(_) => 4,
+            Change::Election(_) | Change::Lines(_) => 4,
         }
     }
 
@@ -141,7 +143,11 @@ impl Assumption {
         match &mut self.change {
             Change::Actions(actions) => named.extend(actions.iter_mut().flat_map(targets)),
             Change::Timeout(node) => named.push(node),
-            Change::Message { .. } | Change::Lines(_) | Change::SplitVote | Change::Setup(_) => {}
+            Change::Message { .. }
+            | Change::Lines(_)
+            | Change::SplitVote
+            | Change::Election(_)
+            | Change::Setup(_) => {}
         }
         for node in named {
             *node = swapped(*node, first, second);

@@ -63,7 +63,7 @@ impl Choice {
             Change::Message { action, .. } => Choice::Message(line(action)),
             Change::Lines(lines) => Choice::Wait(lines.clone()),
             // Only an offer has these.
-            Change::Timeout(_) | Change::SplitVote | Change::Setup(_) => return None,
+            Change::Timeout(_) | Change::SplitVote | Change::Election(_) | Change::Setup(_) => return None,
         })
     }
 

@@ -7,6 +7,7 @@ use super::assumption::{Assumption, Change, swap_names, swapped};
 use super::offers;
 use super::script::{Instruction, Milestone, Script, ScriptLine, kind_of};
 use super::variation::Variation;
+use crate::model::elections::Election;
 use crate::model::split_vote;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::{History, read};
@@ -194,6 +195,10 @@ impl ScriptRun {
                 Lesson::play(&mut self.history, lines).map_err(|_| IMPOSSIBLE)?;
                 continue;
             }
+            if let Change::Election(election) = assumption.change {
+                self.stage(election)?;
+                continue;
+            }
             let actions = together(self.actions(assumption)?, self.history.sim().world());
             for &action in &actions {
                 match self.history.act(self.history.now(), action) {
@@ -215,6 +220,16 @@ impl ScriptRun {
         Ok(())
     }
 
+    fn stage(&mut self, election: Election) -> Result<(), &'static str> {
+        for (at, actions) in election.plan(&self.history, Subject::Quorum)? {
+            self.history.seek_position(Position { time: at.time.max(self.history.now()), ..at });
+            for action in together(actions, self.history.sim().world()) {
+                self.history.act(self.history.now(), action).map_err(|_| IMPOSSIBLE)?;
+            }
+        }
+        Ok(())
+    }
+
     fn actions(&mut self, assumption: &mut Assumption) -> Result<Vec<Action>, &'static str> {
         Ok(match &assumption.change {
             Change::Actions(actions) => actions.clone(),
@@ -225,7 +240,7 @@ impl ScriptRun {
                 self.history.seek_position(Position { event, time: self.history.now() });
                 actions
             }
-            Change::Lines(_) | Change::Setup(_) => Vec::new(),
+            Change::Election(_) | Change::Lines(_) | Change::Setup(_) => Vec::new(),
         })
     }
 }

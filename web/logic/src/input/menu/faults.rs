@@ -2,6 +2,7 @@
 
 use super::{Item, active, clients, harm, item, page, rack, replica, site, split, store, task};
 use crate::activities::compare::CompareMsg;
+use crate::model::elections::{self, Election};
 use crate::model::{ActMsg, Model, Msg, RunMsg};
 use crate::run::roles::{Roles, plain_brokers_first};
 use crate::run::select::Selection;
@@ -10,9 +11,63 @@ use kraftscope_core::config::EnableIdempotence;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::MetadataPlane;
 use kraftscope_core::node::Loss;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{ClusterView, Health, PartitionView};
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::net::Link;
+
+/// What a fault teaches. The menu has a heading for each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Topic {
+    /// What becomes of a record.
+    Writes,
+    /// Followers that fall behind.
+    Isr,
+    /// Members of a group.
+    Consumers,
+    /// The network, racks, sites and the object store.
+    Sites,
+    /// Votes among the controllers, or in a Raft group.
+    Elections,
+    /// Everything that does no harm.
+    Repairs,
+}
+
+impl Topic {
+    /// The topic of an item of [`faults`].
+    pub fn of(item: &Item) -> Topic {
+        match (item.name, &item.msg) {
+            _ if !item.harm => Topic::Repairs,
+            ("crash-leader" | "lose-write" | "lose-ack", _) => Topic::Writes,
+            ("cut-follower" | "slow-follower", _) => Topic::Isr,
+            ("crash-member" | "crash-new-member", _) => Topic::Consumers,
+            (_, Some(Msg::Act(ActMsg::Stage(_))))
+            | (
+                "crash-controller"
+                | "split-vote"
+                | "split-partition-vote"
+                | "lose-quorum"
+                | "lose-ensemble"
+                | "lose-majority",
+                _,
+            ) => Topic::Elections,
+            ("elect-unclean", _) => Topic::Repairs,
+            _ => Topic::Sites,
+        }
+    }
+
+    /// The key of its heading.
+    pub const fn key(self) -> &'static str {
+        match self {
+            Topic::Writes => "menu.topic.writes",
+            Topic::Isr => "menu.topic.isr",
+            Topic::Consumers => "menu.topic.consumers",
+            Topic::Sites => "menu.topic.sites",
+            Topic::Elections => "menu.topic.elections",
+            Topic::Repairs => "menu.topic.repairs",
+        }
+    }
+}
 
 /// The menu's items.
 pub fn faults(model: &Model) -> Vec<Item> {
@@ -36,6 +91,7 @@ pub fn faults(model: &Model) -> Vec<Item> {
             items.extend(split::split(model, &view));
         }
         items.extend(split_vote(model));
+        items.extend(staged_elections(model, &view));
         let new_racks = || is_own.then(|| Item { harm: true, ..page("lose-new-rack", RunMsg::LoseRack) });
         if view.sites.is_empty() {
             items.extend(lose_rack(&view).or_else(new_racks));
@@ -51,6 +107,7 @@ pub fn faults(model: &Model) -> Vec<Item> {
         items.extend(repairs(&view));
         items.extend(of_replicas(model, &view, &["elect", "elect-unclean"]));
         items.retain(|item| task::fits_challenge(item, model));
+        items.order_by(|item| (Topic::of(item), item.name.starts_with("lose-")));
         items
     };
     items.extend(
@@ -178,12 +235,29 @@ fn controller(model: &Model, view: &ClusterView) -> Option<Item> {
 
 /// The item for a split vote, if this cluster has an election that can have one.
 pub(crate) fn split_vote(model: &Model) -> Option<Item> {
-    let item = match model.split_vote_scene()?.partition() {
+    let item = match model.election_scene()?.partition() {
         Some(partition) => page("split-partition-vote", ActMsg::SplitVote)
             .with("partition", model.words(|words| words.partition(partition))),
         None => page("split-vote", ActMsg::SplitVote),
     };
     Some(Item { harm: true, ..item })
+}
+
+/// The elections that need a healthy group of voters, and the loss of a Raft group's majority.
+fn staged_elections(model: &Model, view: &ClusterView) -> Vec<Item> {
+    let Some(scene) = model.election_scene().filter(|scene| elections::can_stage(view, *scene)) else {
+        return Vec::new();
+    };
+    let staged = |election: Election| Item { harm: true, ..page(election.name(), ActMsg::Stage(election)) };
+    let mut items = Vec::from(Election::ALL.map(staged));
+    if let Some(row) = view.partitions.iter().find(|row| Some(row.partition) == scene.partition()) {
+        let followers = row.replicas.iter().filter(|node| Some(*node) != row.leader);
+        let victims = row.leader.into_iter().chain(followers).take(row.replicas.len().div_ceil(2) as usize);
+        let crashes = Vec::from_iter(victims.map(|node| Action::Crash(node, Loss::Nothing)));
+        let count = crashes.len();
+        items.push(harm("lose-majority", crashes).with("n", count).with("of", row.replicas.len()));
+    }
+    items
 }
 
 fn lose_rack(view: &ClusterView) -> Option<Item> {

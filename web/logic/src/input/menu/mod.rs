@@ -32,7 +32,7 @@ mod touch_tests;
 pub use crate::run::roles::active_controller as active;
 pub use card::of_card;
 pub(crate) use faults::split_vote;
-pub use faults::{demonstrated_partition, faults};
+pub use faults::{Topic, demonstrated_partition, faults};
 pub use message::of_message;
 pub(crate) use split::network_commands;
 pub use target::{Menu, of};
@@ -105,6 +105,12 @@ impl Item {
     pub fn label(&self, lang: Lang) -> String {
         let plain = Some(format!("do.{}.plain", self.name)).filter(|key| self.is_plain && has(lang, key));
         t(lang, &plain.unwrap_or_else(|| format!("do.{}", self.name)), &self.args)
+    }
+
+    /// The quiet line that says what the item teaches, if it has one.
+    pub fn note(&self, lang: Lang) -> Option<String> {
+        let key = format!("do.{}.note", self.name);
+        has(lang, &key).then(|| t(lang, &key, &self.args))
     }
 
     /// The message that a click on this item sends.

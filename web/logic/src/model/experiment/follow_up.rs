@@ -70,6 +70,21 @@ pub(in crate::model) fn plan_fault(model: &mut Model, fault: TimedFault) -> bool
     true
 }
 
+/// Adds the later steps of a staged election to the run.
+pub(in crate::model) fn follow_with_plan(model: &mut Model, plan: &[(Position, Vec<Action>)]) {
+    let cursor = Position::of(model.session.history());
+    for (at, actions) in plan {
+        append(model, *at, actions);
+    }
+    if !plan.is_empty() {
+        return_to(
+            model,
+            cursor,
+            FollowUp { after: cursor.event, end: model.session.event(), faults: Vec::new() },
+        );
+    }
+}
+
 /// Takes the follow-up out of the run, unless it has happened or the user has gone back before its action.
 pub(in crate::model) fn withdraw_follow_up(model: &mut Model) -> Option<Withdrawn> {
     let is_pending = has_follow_up(model);

@@ -27,7 +27,7 @@ mod saved;
 mod stops;
 
 pub(super) use arrival::{after_step_back, end_before_rest, leave_rest, maybe_show_short_lapse};
-pub(super) use follow_up::{follow_with_record, plan_fault, withdraw_follow_up};
+pub(super) use follow_up::{follow_with_plan, follow_with_record, plan_fault, withdraw_follow_up};
 pub(super) use forecast::time_to_goal;
 pub use forecast::{advances_by_waiting, goal_event};
 pub use prompt::{Prompt, PromptButton, is_between_beats, prompt, prompt_buttons, prompt_caption};

@@ -167,7 +167,7 @@ impl Model {
     /// Keeps the first screen's story going. Returns whether its line between turning points has changed.
     fn follow_welcome(&mut self, flow: &mut Flow) -> bool {
         self.restart_controller();
-        let line = self.steady_caption(Some(flow)).sentence();
+        let line = Some(self.steady_caption(Some(flow)));
         std::mem::replace(&mut flow.steady_line, line) != flow.steady_line
     }
 
@@ -187,6 +187,10 @@ impl Model {
         let actions = Vec::from_iter(actions.filter(|done| {
             since.event < done.event && done.event <= now.event && !sending::is_send(done.action)
         }));
+        // What was news before another fault would contradict the picture.
+        if actions.iter().any(|done| done.action.is_fault()) {
+            flow.ticker.clear();
+        }
         for moment in actions.chunk_by(|one, next| one.time == next.time) {
             entries.push(Entry::Actions(moment[0].time, moment.iter().map(|done| done.action).collect()));
         }

@@ -153,9 +153,10 @@ fn watch(model: &mut Model, mut action: Option<String>, seconds: usize, frames: 
         }
         assert!(
             has_moved || lacked_traffic,
-            "nothing moves in second {second} at {:?}: {:?}",
+            "nothing moves in second {second} at {:?}: {:?}, {:?}",
             model.position(),
-            model.ticket()
+            model.ticket(),
+            model.transits()
         );
     }
 }
@@ -378,16 +379,16 @@ fn a_typed_record_stands_out_among_steady_traffic() {
 
 #[test]
 fn a_truncated_record_falls_out_of_its_log() {
-    let cluster = "brokers 3\ntopic orders first-broker 1\nproducer topics orders acks 1";
+    let cluster = "brokers 3\ntopic orders replicas 3 first-broker 1\nproducer topics orders acks 1";
     let mut model = running(cluster, Subject::Partition(ORDERS));
     act(&mut model, "cut broker-1 broker-2");
     act(&mut model, "cut broker-1 broker-3");
-    act(&mut model, "send orders");
+    act(&mut model, "send producer-1 orders-0");
     play(&mut model, 3);
     act(&mut model, "crash broker-1");
     play_until(&mut model, says("leads"));
     act(&mut model, "heal all");
-    act(&mut model, "send orders");
+    act(&mut model, "send producer-1 orders-0");
     play(&mut model, 5);
     act(&mut model, "start broker-1");
     let mut easing = Easing::default();

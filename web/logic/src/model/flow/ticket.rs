@@ -33,10 +33,11 @@ impl Model {
         let entries = flow.into_iter().flat_map(|flow| flow.ticker.entries());
         let mut captions = Vec::from_iter(entries.filter_map(|entry| self.entry_caption(entry)));
         let latest = captions.pop();
+        let told_line = if self.welcome { flow.and_then(|flow| flow.steady_line.clone()) } else { None };
         Some(Ticket {
             earlier: captions.iter().map(Caption::sentence).collect(),
             is_news: latest.is_some(),
-            caption: latest.unwrap_or_else(|| self.steady_caption(flow)),
+            caption: latest.or(told_line).unwrap_or_else(|| self.steady_caption(flow)),
         })
     }
 

@@ -5,6 +5,7 @@ mod clock;
 pub(crate) mod ticker;
 
 use super::session::Session;
+use crate::i18n::caption::Caption;
 use clock::Clock;
 use kraftscope_core::account::Passage;
 use kraftscope_core::beats::{Content, Hop, Position, Scout, Subject};
@@ -33,8 +34,8 @@ pub struct Flow {
     /// The position up to which turning points have been told, and what was stopped there.
     pub(crate) told: Position,
     pub(crate) standing: Passage,
-    /// The first screen's latest line between turning points.
-    pub(crate) steady_line: String,
+    /// The first screen's line between turning points. It is renewed with them, so that it never runs ahead.
+    pub(crate) steady_line: Option<Caption>,
     /// The milliseconds since turning points were last looked for, and since the page was last drawn.
     pub(crate) untold_ms: f64,
     pub(crate) undrawn_ms: f64,
@@ -54,7 +55,7 @@ impl Flow {
             ticker: Ticker::new(room),
             told: at,
             standing: Passage::default(),
-            steady_line: String::new(),
+            steady_line: None,
             untold_ms: f64::INFINITY,
             undrawn_ms: 0.0,
             unattended_ms: 0.0,

@@ -50,6 +50,10 @@ impl Ticker {
         }
     }
 
+    pub(crate) fn clear(&mut self) {
+        self.entries.clear();
+    }
+
     /// Lets `wall` milliseconds pass. Returns whether an entry has gone. With `keeps_last`, the latest one stays.
     pub(crate) fn advance(&mut self, wall: f64, keeps_last: bool) -> bool {
         self.entries.iter_mut().take(self.room).for_each(|(_, age)| *age += wall);

@@ -7,13 +7,15 @@ mod words;
 use crate::activities::lesson::stops;
 use crate::activities::lesson::stops::Stop;
 use crate::i18n::tr;
-use crate::model::{Model, PresentMsg, WhyMsg};
+use crate::model::{Model, Popup, PresentMsg, WhyMsg};
 use crate::view::activities;
 use crate::view::activities::challenge::ChallengeView;
 use crate::view::activities::lesson::story_buttons;
 use crate::view::moment::{Narration, notice_bar};
+use crate::view::overlay::popup_button;
 use crate::view::props::Dispatcher;
 use crate::view::screens::plan;
+use crate::view::transport::Clock;
 use crate::widgets::memo::memo;
 use crate::widgets::{button, toggle};
 use notes::notes;
@@ -58,8 +60,15 @@ pub(crate) fn lecture(
     {
         buttons.extend(story_buttons(lang, state, false, send));
     }
+    if model.has_continuous_pace() {
+        buttons.push(html! { <Clock send={send.clone()} /> });
+    }
+    if model.is_private_run() && model.presentation.plan.is_none() {
+        let label = tr(lang, "toolbar.break");
+        buttons.push(popup_button(Popup::Faults, "break-menu", "quiet", label.clone(), label.into(), send));
+    }
     // A result has its own button.
-    if model.may_explain() && model.report().is_none() {
+    if model.may_explain() && model.report().is_none() && model.passed_result().is_none() {
         buttons.push(button("present-why", "", tr(lang, "do.why"), send.on_click(WhyMsg::Toggle)));
     }
     let props = StripProps {

@@ -5,7 +5,9 @@ use kraftscope_core::history::Replay;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::Span;
+use kraftscope_core::view::ClusterView;
 use kraftscope_core::view::Health;
+use kraftscope_core::wire::ErrorCode;
 use kraftscope_core::world::action::Action;
 use test_support::sentences::Sentence;
 
@@ -131,6 +133,17 @@ impl Truth<'_> {
             "unanswered" => self.logs().any(
                 |log| matches!(log.note, Note::AdminWaits { timeout } if log.time + timeout >= self.view.now),
             ),
+            "timed-out" | "timed-out.voters" => {
+                let voters = |view: &ClusterView| view.controllers.iter().filter(|it| it.voter).count();
+                let has_timed_out = self.since(|_, note| {
+                    matches!(
+                        note,
+                        Note::AdminTimedOut { .. }
+                            | Note::CommandRefused { error: ErrorCode::RequestTimedOut, .. }
+                    )
+                });
+                has_timed_out && (voters(&self.before) != voters(&self.view)) == (name == "timed-out.voters")
+            }
             "refused" => self.since(|_, note| match note {
                 Note::CommandRefused { error, .. } => said.text("error").contains(error.name()),
                 Note::AdminTimedOut { .. } => said.text("error").contains("REQUEST_TIMED_OUT"),

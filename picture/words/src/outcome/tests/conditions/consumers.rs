@@ -17,12 +17,30 @@ impl Truth<'_> {
                 node == Some(said.node("node"))
                     && matches!(note, Note::ApplicationBusy { takes } if takes > span(said))
             }),
+            "commits" | "commits.why" => {
+                let last = |is_meant: fn(&Note) -> bool| {
+                    self.logs().filter(|log| is_meant(&log.note)).last().map(|log| log.time)
+                };
+                last(|note| matches!(note, Note::RecordsConsumed { .. }))
+                    > last(|note| matches!(note, Note::OffsetCommitted { .. }))
+            }
+            "commits.unreachable" => running.clone().any(|it| !self.talk(it.id, said.node("node"))),
+            "commits.partition" => self.view.partitions[1..]
+                .iter()
+                .any(|row| row.copies.iter().any(|it| it.health != Health::Up)),
+            "coordinator" => self.view.groups.iter().any(|it| it.coordinator == said.node("node")),
+            "takeover" => self.since(|node, note| {
+                node == Some(said.node("node")) && matches!(note, Note::PartitionAssigned { .. })
+            }),
             "rebalancing" => running.clone().any(|it| it.positions.is_empty()),
             "members.stopped" => {
                 running.clone().all(|it| it.id != said.node("node"))
                     && self.view.groups[0].members.len() > running.count()
             }
-            "group" => running.count() as u64 == said.number("n") && idle == said.number("idle"),
+            "group" => {
+                let members = running.filter(|it| self.talk(it.id, self.view.groups[0].coordinator));
+                members.count() as u64 == said.number("n") && idle == said.number("idle")
+            }
             _ => return None,
         })
     }

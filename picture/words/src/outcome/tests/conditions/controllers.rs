@@ -3,15 +3,22 @@
 use super::{Truth, crashed};
 use kraftscope_core::history::Replay;
 use kraftscope_core::id::NodeId;
+use kraftscope_core::node::Command;
 use kraftscope_core::note::{Note, VoteRefusal};
 use kraftscope_core::view::{Health, QuorumRole};
+use kraftscope_core::world::action::Action;
 use test_support::sentences::Sentence;
 
 impl Truth<'_> {
     pub(super) fn controllers(&self, name: &str, said: &Sentence) -> Option<bool> {
         let all = &self.view.controllers;
-        let ids: Vec<NodeId> =
-            all.iter().map(|it| it.id).chain(self.view.zookeepers.iter().map(|it| it.id)).collect();
+        let is_removed = |node: &NodeId| {
+            self.history.interventions().iter().any(
+                |done| matches!(done.action, Action::Call(_, Command::RemoveVoter(voter)) if voter == *node),
+            )
+        };
+        let voters = all.iter().map(|it| it.id).filter(|node| !is_removed(node));
+        let ids: Vec<NodeId> = voters.chain(self.view.zookeepers.iter().map(|it| it.id)).collect();
         let total = ids.len() as u64;
         let active = self.history.sim().world().active_controller();
         let side = ids.iter().copied().filter(|node| active.is_some_and(|active| self.talk(active, *node)));
@@ -57,6 +64,9 @@ impl Truth<'_> {
                     && Replay::after(self.history, self.start.event).sim().world().active_controller()
                         == active
             }
+            "no-controller.new-disk" => self
+                .logs()
+                .any(|log| matches!(log.note, Note::DiskReplaced { node, .. } if node == said.node("node"))),
             "stays.refused" => was_refused(&[VoteRefusal::LeaderAlive, VoteRefusal::IsLeader]),
             "elected.late" | "elected.late.another" => {
                 is_active()

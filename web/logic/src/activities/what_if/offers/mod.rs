@@ -66,6 +66,7 @@ impl Situation<'_> {
         if self.is_election() {
             all.extend(self.timeouts());
             all.extend(self.quorum_faults());
+            all.extend(self.elections());
             all.extend(self.partition_leader_crash());
         } else if let Some(row) = partition(self.view, self.subject) {
             all.extend(self.replica_faults(row));

@@ -2,8 +2,9 @@
 
 use super::Situation;
 use crate::activities::what_if::assumption::{Assumption, Change};
+use crate::model::elections::{self, Election};
 use crate::model::split_vote;
-use kraftscope_core::beats::Position;
+use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::note::Note;
@@ -116,6 +117,14 @@ impl Situation<'_> {
             assumptions.push(Assumption::new("split-vote", &[], Change::SplitVote));
         }
         assumptions.into_iter().map(|assumption| Assumption { at, ..assumption }).collect()
+    }
+
+    /// The elections that *Break something* stages.
+    pub(super) fn elections(&self) -> Vec<Assumption> {
+        if !elections::can_stage(self.view, Subject::Quorum) {
+            return Vec::new();
+        }
+        Election::ALL.map(|it| Assumption::new(it.name(), &[], Change::Election(it))).into()
     }
 
     /// Whether the vote is likely to split at this earlier position, or else at the cursor.

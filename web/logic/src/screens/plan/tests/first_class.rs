@@ -27,6 +27,7 @@ fn page_down_alone_shows_heartbeats_elections_both_changes_of_the_isr_commits_an
         (Kind::Commit, 3),
         (Kind::Isr, 2),
         (Kind::Isr, 3),
+        (Kind::Reject, 1),
         (Kind::Idle, 3),
         (Kind::Fence, 2),
         (Kind::Leader, 2),

@@ -2,37 +2,24 @@
 //! the sender of a message is still running, whether a leader or a member has been replaced, and what is in the way
 //! of writes or reads.
 
+mod election;
+
+pub use election::Tally;
+
 use super::{Beat, Countdown, Fact, Kind, Obstacle, Part, Position, Timeout};
 use crate::account;
 use crate::history::NoteLog;
 use crate::sim::Sim;
-use crate::view::{ClusterView, Health, QuorumRole, RaftRoleView};
+use crate::view::{ClusterView, Detail, Health};
 use alloc::vec::Vec;
 use core::ops::Range;
 use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_protocol::note::Note;
+use kraftscope_protocol::time::Span;
 use kraftscope_protocol::wire::Api;
 
-/// The state of a vote or a pre-vote once the answers in a beat have arrived.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Tally {
-    /// All voters.
-    pub voters: NodeList,
-    /// The voters that have said yes and can reach the candidate, including the candidate itself.
-    pub granted: NodeList,
-}
-
-impl Tally {
-    /// The size of a majority.
-    pub fn needed(&self) -> u32 {
-        self.voters.len() / 2 + 1
-    }
-
-    /// Whether the candidate has a majority.
-    pub fn is_won(&self) -> bool {
-        self.granted.len() >= self.needed()
-    }
-}
+/// A caption names at most this many members without a partition.
+const MAX_IDLE_MEMBERS: usize = 4;
 
 /// Something that was true at one position of a beat.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -47,6 +34,22 @@ enum Circumstance {
     Tally(Fact, Tally),
     /// The candidate has stopped counting the answers when it gets this ballot.
     Late(Fact),
+    AllVotes,
+    /// This voter stands because its leader has resigned.
+    Handover(Fact),
+    /// This voter was a candidate already.
+    SecondAttempt(Fact),
+    Tie,
+    /// The offsets of earlier epochs that an activation commits.
+    Inherited(Offset, Offset),
+    /// A controller that has been replaced makes this decision.
+    Doomed(Fact),
+    /// The members that have no partition.
+    IdleMembers(NodeList),
+    SlowFollower,
+    MisdirectedHeartbeat,
+    /// This ballot is that of a leader which steps down in the beat.
+    SteppedDown(Fact),
     /// The epoch that the leader has named, and its end in the leader's log.
     Divergence(TopicPartition, LeaderEpoch, Offset),
     StoppedSender(NodeId),
@@ -133,6 +136,36 @@ impl Beat {
             && self.background.iter().any(|it| it.circumstance == Circumstance::AwaitedFormerMember)
     }
 
+    /// Whether the beat's decisions are those of a controller that has been replaced, so that they cannot be committed.
+    pub fn is_doomed(&self) -> bool {
+        self.main().next().is_some() && self.main().all(|part| self.has(part, Circumstance::Doomed))
+    }
+
+    /// The members that have no partition once the beat has assigned them all.
+    pub fn idle_members(&self) -> Option<NodeList> {
+        self.around(self.main().next()?).find_map(|circumstance| match circumstance {
+            Circumstance::IdleMembers(members) => Some(members),
+            _ => None,
+        })
+    }
+
+    /// Whether the follower that a wait is for keeps fetching, but with a delay.
+    pub fn awaits_slow_follower(&self) -> bool {
+        self.kind == Kind::Wait
+            && self.background.iter().any(|it| it.circumstance == Circumstance::SlowFollower)
+    }
+
+    /// Whether the broker that a wait is for is healthy, but has sent its heartbeat to a frozen former controller.
+    pub fn awaits_misdirected_heartbeat(&self) -> bool {
+        self.kind == Kind::Wait
+            && self.background.iter().any(|it| it.circumstance == Circumstance::MisdirectedHeartbeat)
+    }
+
+    /// The ballots of voters that have led before this beat, and have stepped down.
+    pub fn deposed_ballots(&self) -> impl Iterator<Item = &Part> {
+        self.main().filter(|part| self.has(part, Circumstance::SteppedDown))
+    }
+
     /// What is in the way of the subject's writes or reads during an idle beat.
     pub fn obstacle(&self) -> Option<Obstacle> {
         match (self.kind, &self.background[..]) {
@@ -161,8 +194,42 @@ pub(super) const fn of_obstacle(obstacle: Obstacle, start: Position, end: Positi
     }
 }
 
-/// The background for [`Beat::awaits_former_member`]. `before` is the cluster at the beat's start.
-pub(super) fn of_former_member(timer: Countdown, before: &ClusterView, at: Position) -> Option<Background> {
+/// The background of a wait that ends `at` this position. `before` is the cluster at its start, and `partition` is that
+/// of a replica's timer.
+pub(super) fn of_wait(
+    timer: Countdown,
+    partition: Option<TopicPartition>,
+    before: &ClusterView,
+    at: Position,
+) -> Option<Background> {
+    let circumstance = match timer.timeout {
+        Timeout::ReplicaLag => {
+            (connection(timer.node, before)? > Span::ZERO).then_some(Circumstance::SlowFollower)
+        }
+        Timeout::BrokerSession => {
+            let has_active = |health| before.controllers.iter().any(|it| it.active && it.health == health);
+            let is_misdirected = connection(timer.node, before)? == Span::ZERO
+                && has_active(Health::Paused)
+                && has_active(Health::Up);
+            is_misdirected.then_some(Circumstance::MisdirectedHeartbeat)
+        }
+        _ => {
+            return of_former_member(timer, before, at)
+                .or_else(|| election::of_tie(timer, partition, before, at));
+        }
+    };
+    Some(Background { at, circumstance: circumstance? })
+}
+
+/// The longest delay of a broker's messages, if it runs and none of its links is cut or lossy.
+fn connection(broker: NodeId, view: &ClusterView) -> Option<Span> {
+    let own = view.brokers.iter().find(|it| it.id == broker && it.health == Health::Up)?;
+    let mut links = view.links.iter().filter(|link| link.from == broker || link.to == broker);
+    links.try_fold(own.slowed, |longest, link| (!link.cut && link.loss == 0).then(|| longest.max(link.delay)))
+}
+
+/// The background for [`Beat::awaits_former_member`].
+fn of_former_member(timer: Countdown, before: &ClusterView, at: Position) -> Option<Background> {
     if !matches!(timer.timeout, Timeout::MemberSession | Timeout::ConsumerSession) {
         return None;
     }
@@ -190,9 +257,26 @@ pub(super) fn stopped_sender(beat: &Beat, before: &ClusterView) -> Option<Backgr
 }
 
 /// The background of one of a beat's main facts that only the cluster's state reveals.
-pub(super) fn of_state(part: &Part, before: &ClusterView, after: &Sim) -> Option<Background> {
+pub(super) fn of_state(part: &Part, is_first: bool, before: &ClusterView, after: &Sim) -> Option<Background> {
+    let is_decision =
+        matches!(part.kind, Some(Kind::Fence | Kind::Unfence | Kind::Isr | Kind::Leader | Kind::Leaderless));
+    if is_decision && part.node.is_some_and(|node| account::is_deposed(after, node)) {
+        return Some(behind(part, Circumstance::Doomed(part.fact)));
+    }
     match part.note()? {
         Note::RecordsAppended { .. } => stale_append(part, before),
+        _ if part.kind == Some(Kind::Ballot) => {
+            let has_stepped_down =
+                election::leads(part, before) && !election::leads(part, &after.view_in(Detail::Offsets));
+            has_stepped_down.then_some(behind(part, Circumstance::SteppedDown(part.fact)))
+        }
+        Note::PartitionAssigned { group, .. } if is_first => {
+            let groups = after.view_in(Detail::Offsets).groups;
+            let own = groups.iter().find(|it| it.group == group && it.state == "Stable")?;
+            let idle = own.members.iter().filter(|it| it.assigned.is_empty()).filter_map(|it| it.node());
+            let idle: NodeList = idle.take(MAX_IDLE_MEMBERS).collect();
+            (!idle.is_empty()).then_some(behind(part, Circumstance::IdleMembers(idle)))
+        }
         Note::RaftCommitted { partition, to, .. } => {
             let last = account::log_of(after, part.node?, partition)?.record(Offset(to.0.checked_sub(1)?))?;
             last.body.is_no_op().then_some(behind(part, Circumstance::NoOp(part.fact)))
@@ -250,90 +334,22 @@ pub(super) fn of_reread<'n>(
     (from < to).then_some(behind(read, Circumstance::Reread(partition, from, to)))
 }
 
-/// One attempt by one voter to collect a majority.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Round {
-    /// `None` in the controller quorum.
-    partition: Option<TopicPartition>,
-    candidate: NodeId,
-    epoch: LeaderEpoch,
-    pre_vote: bool,
-}
-
-impl Round {
-    /// The round that a ballot belongs to. A Raft group's refusal does not say whether it is of a pre-vote.
-    const fn answered_by(note: Note) -> Option<Round> {
-        match note {
-            Note::VoteGranted { candidate, epoch, pre_vote }
-            | Note::VoteRefused { candidate, epoch, pre_vote, .. } => {
-                Some(Round { partition: None, candidate, epoch, pre_vote })
-            }
-            Note::RaftVoteGranted { partition, candidate, epoch }
-            | Note::RaftVoteRefused { partition, candidate, epoch, .. } => {
-                Some(Round { partition: Some(partition), candidate, epoch, pre_vote: false })
-            }
-            _ => None,
-        }
-    }
-
-    /// The round that this note of `candidate` starts.
-    const fn started_by(candidate: NodeId, note: Note) -> Option<Round> {
-        match note {
-            Note::BecameProspective { epoch } => {
-                Some(Round { partition: None, candidate, epoch, pre_vote: true })
-            }
-            Note::BecameCandidate { epoch } => {
-                Some(Round { partition: None, candidate, epoch, pre_vote: false })
-            }
-            Note::RaftElectionStarted { partition, epoch, pre_vote } => {
-                Some(Round { partition: Some(partition), candidate, epoch, pre_vote })
-            }
-            _ => None,
-        }
-    }
-
-    /// The round that the same candidate is holding in `view`, and the votes that it has counted.
-    fn current(self, view: &ClusterView) -> Option<(Round, NodeList)> {
-        let Some(partition) = self.partition else {
-            let own = view
-                .controllers
-                .iter()
-                .find(|controller| controller.id == self.candidate && controller.health != Health::Down)?;
-            let pre_vote = own.role == QuorumRole::Prospective;
-            let is_asking = pre_vote || own.role == QuorumRole::Candidate;
-            return is_asking.then_some((Round { epoch: own.epoch, pre_vote, ..self }, own.granted));
-        };
-        let row = view.partitions.iter().find(|row| row.partition == partition)?;
-        let own = row.copies.iter().find(|copy| copy.broker == self.candidate)?.raft.as_ref()?;
-        let pre_vote = own.role == RaftRoleView::Prospective;
-        let is_asking = pre_vote || own.role == RaftRoleView::Candidate;
-        is_asking.then_some((Round { epoch: own.epoch, pre_vote, ..self }, own.votes))
-    }
-
-    fn voters(self, view: &ClusterView) -> NodeList {
-        match view.partitions.iter().find(|row| Some(row.partition) == self.partition) {
-            Some(row) => row.replicas,
-            None => view
-                .controllers
-                .iter()
-                .filter(|controller| controller.voter)
-                .map(|controller| controller.id)
-                .collect(),
-        }
-    }
-}
-
 /// The background of a beat. `before` is the cluster at its start, and `earlier` has the latest notes before its first
 /// fact, newest first.
 pub(super) fn of(beat: &Beat, before: &ClusterView, earlier: &[NoteLog]) -> Vec<Background> {
     let mut found = Vec::new();
     for part in &beat.parts {
         match part.kind {
-            Some(Kind::Ballot) => found.extend(of_ballot(beat, part, before, earlier)),
+            Some(Kind::Ballot) => found.extend(election::of_ballot(beat, part, before, earlier)),
+            Some(Kind::PreVote | Kind::Candidate) => {
+                found.extend(election::of_candidacy(part, before, earlier))
+            }
+            Some(Kind::Activate) => found.extend(election::of_activation(part, earlier)),
             Some(Kind::Truncate) => found.extend(of_truncation(part, earlier)),
             _ => {}
         }
     }
+    found.extend(election::of_turnout(beat, before, &found));
     found
 }
 
@@ -350,37 +366,4 @@ fn of_truncation(truncation: &Part, earlier: &[NoteLog]) -> Option<Background> {
         }
         _ => None,
     })
-}
-
-/// That the ballot is late, or else the state of its vote.
-fn of_ballot(beat: &Beat, ballot: &Part, before: &ClusterView, earlier: &[NoteLog]) -> Option<Background> {
-    let note = ballot.note()?;
-    let round = Round::answered_by(note)?;
-    let mut started = beat.notes().filter_map(|(node, note)| Round::started_by(node, note));
-    let started = started
-        .find(|election| election.candidate == round.candidate && election.partition == round.partition);
-    let current = started.map(|election| (election, NodeList::EMPTY)).or_else(|| round.current(before));
-    let counted = match current {
-        Some((current, counted)) if current == round => counted,
-        Some(_) if matches!(note, Note::RaftVoteRefused { .. }) => return None,
-        _ => return Some(behind(ballot, Circumstance::Late(ballot.fact))),
-    };
-    let mut notes: Vec<(NodeId, Note)> = beat.notes().collect();
-    if started.is_none() {
-        // These answers may still be on their way.
-        let all = earlier.iter().filter_map(|log| Some((log.node?, log.note)));
-        notes.extend(all.take_while(|&(node, note)| Round::started_by(node, note) != Some(round)));
-    }
-    notes.retain(|&(voter, note)| {
-        let is_yes = matches!(note, Note::VoteGranted { .. } | Note::RaftVoteGranted { .. });
-        let is_cut =
-            before.links.iter().any(|link| link.cut && link.from == voter && link.to == round.candidate);
-        is_yes && !is_cut && Round::answered_by(note) == Some(round)
-    });
-    let voters = round.voters(before);
-    let has_granted = |&voter: &NodeId| {
-        voter == round.candidate || counted.contains(voter) || notes.iter().any(|(node, _)| *node == voter)
-    };
-    let tally = Tally { voters, granted: voters.iter().filter(has_granted).collect() };
-    Some(behind(ballot, Circumstance::Tally(ballot.fact, tally)))
 }
