@@ -79,7 +79,7 @@ impl Lesson {
     /// Runs one card, given its zero-based index. The error identifies the script line that failed.
     pub fn card_run(&self, index: usize) -> Result<CardRun, String> {
         let card = self.cards.get(index).ok_or_else(|| format!("there is no card {}", index + 1))?;
-        let history = self.history(index)?;
+        let history = if card.knob.is_some() { self.opening(index)? } else { self.history(index)? };
         let scene = self.scene(index, &history.names())?;
         CardRun::play(card, history, scene)
     }
@@ -95,6 +95,11 @@ impl Lesson {
                 _ => self.history(index)?,
             };
             scenes.enter(card);
+            if card.knob.is_some() {
+                visit(index, &self.card_run(index)?);
+                previous = Some(history);
+                continue;
+            }
             let scene = scenes.scene(&history.names()).clone()?;
             let run = CardRun::play(card, history, scene)?;
             visit(index, &run);
@@ -131,12 +136,14 @@ impl Lesson {
             let after = figures(&history, &[&closing, &reasons, goal])?;
             let parts = card.goal.iter().flat_map(|goal| &goal.parts).filter(|part| !part.text.is_empty());
             let hints = card.goal.iter().flat_map(|goal| &goal.hints);
+            let knob =
+                card.knob.as_ref().map(|knob| knob.as_text(self, number)).transpose().map_err(place)?;
             all.push(CardText {
                 title: card.title.clone(),
                 before: blocks(&card.before.text, &now),
                 asked: card.predict.as_ref().map(|asked| asked.filled(&now, &after)),
-                moves: !card.script.is_empty(),
-                after: blocks(&card.after.text, &after),
+                moves: !card.script.is_empty() || knob.is_some(),
+                after: knob.unwrap_or_else(|| blocks(&card.after.text, &after)),
                 goal: filled(goal, &after),
                 more: [blocks(&card.before.more, &now), blocks(&card.after.more, &after)],
                 parts: parts.map(|part| filled(&part.text, &after)).collect(),

@@ -67,10 +67,15 @@ fn target(line: &str) -> Option<NodeId> {
         .find_map(|word| NodeId::parse(word).ok())
 }
 
-/// How many moves a student needs for a script line. Records can be sent one by one.
+/// How many moves a student needs for a script line. Records can be sent one by one, and a run has a cut of each
+/// direction of a link.
 fn moves(line: &str) -> u32 {
     let count = line.split_whitespace().next_back().and_then(|word| word.parse().ok());
-    if verb(line) == Some("send") { count.unwrap_or(1) } else { 1 }
+    match verb(line) {
+        Some("send") => count.unwrap_or(1),
+        Some("cut") if !line.contains("->") => 2,
+        _ => 1,
+    }
 }
 
 /// The actions after the event `since` and up to the cursor, as script lines.

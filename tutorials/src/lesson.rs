@@ -8,7 +8,7 @@ use crate::extras::Extra;
 use crate::migrate::OldTiming;
 use crate::moment::Moment;
 use crate::prose::{Block, Inline};
-use crate::{AnswerStory, CardAct, Ending};
+use crate::{AnswerStory, CardAct, Ending, Knob};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::Variant;
 use kraftscope_core::history::{History, ScriptTiming, play_line};
@@ -58,6 +58,8 @@ pub struct Card {
     pub(crate) premise_lines: usize,
     /// What the student does in the picture.
     pub act: Option<CardAct>,
+    /// A slider that takes the place of the card's script.
+    pub knob: Option<Knob>,
     /// The stories of the question's wrong options.
     pub stories: Vec<AnswerStory>,
     /// What a summary adds to its list.
@@ -371,6 +373,7 @@ impl Card {
             && self.script.is_empty()
             && self.predict.is_none()
             && self.goal.is_none()
+            && self.knob.is_none()
     }
 }
 

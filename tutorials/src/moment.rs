@@ -46,6 +46,15 @@ impl<'a> Moment<'a> {
         Ok(if passed < 1000.0 { format!("{passed:.0} ms") } else { format!("{:.1} s", passed / 1000.0) })
     }
 
+    /// The same as a number. `passed` is in seconds.
+    pub(crate) fn amount(&self, ask: &str) -> Result<f64, String> {
+        if ask == "passed" {
+            return Ok(self.history.sim().now().since(self.began).0 as f64 / 1e6);
+        }
+        let figure = self.figure(ask)?.parse::<u32>();
+        figure.map(f64::from).map_err(|_| format!("'{ask}' is not a number: use a count, such as 'acked'"))
+    }
+
     /// Evaluates each distinct placeholder in this text. The error identifies the invalid placeholder.
     pub fn figures(&self, text: &[Block]) -> Result<Vec<Figure>, String> {
         let mut found = Vec::new();

@@ -28,7 +28,7 @@ use crate::lesson::{Answer, Card, CardContent, Goal, Lesson, Mistake, Part, Pred
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::normalise::{entry, split_label};
 use crate::premise::{self, ASK};
-use crate::{act, answer_story, drawing, ending, format, migrate, prose, script, spot};
+use crate::{act, answer_story, drawing, ending, format, knob, migrate, prose, script, spot};
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use kraftscope_core::world::words::fold_line;
 use kraftscope_scenes::storyboard::{Direction, is_direction};
@@ -174,6 +174,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
             blocks(section, act::KEYWORD).try_for_each(|fence| card.read_act(fence))?;
             blocks(section, answer_story::KEYWORD).try_for_each(|fence| card.read_story(fence))?;
             blocks(section, ending::KEYWORD).try_for_each(|fence| card.read_ending(fence))?;
+            blocks(section, knob::KEYWORD).try_for_each(|fence| card.read_knob(fence))?;
             read_premise(section, card)?;
         }
         let recap = block_lines(section, "scene").find_map(|line| Some((line.number, recapped_card(line)?)));
@@ -285,7 +286,7 @@ fn read_fence(fence: &Fence<'_>, card: &mut Card) -> Result<(), LessonError> {
         "predict" => card.predict = Some(predict(fence)?),
         "goal" => card.goal = Some(goal(fence)?),
         // These are read when the card is complete.
-        OPTIONAL | act::KEYWORD | answer_story::KEYWORD | ending::KEYWORD => {}
+        OPTIONAL | act::KEYWORD | answer_story::KEYWORD | ending::KEYWORD | knob::KEYWORD => {}
         kind @ (format::TIMING_KEYWORD | format::FORMAT_KEYWORD) => {
             let message =
                 format!("the {kind} applies to the whole lesson: move this block above the first card");
@@ -300,7 +301,7 @@ fn read_fence(fence: &Fence<'_>, card: &mut Card) -> Result<(), LessonError> {
         other => {
             let message = format!(
                 "unknown block '{other}': expected genesis, drawing, scene, focus, holds, predict, \
-                 scenario, beats, act, story, goal, ending or optional"
+                 scenario, beats, act, knob, story, goal, ending or optional"
             );
             return Err(LessonError { line: fence.line, message });
         }

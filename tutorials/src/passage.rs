@@ -74,7 +74,10 @@ pub fn lesson_text(lesson: &Lesson, card: usize) -> Option<String> {
     let title = if card == 0 || step.sums_up() || tests_claim(step) { &lesson.title } else { &step.title };
     let introduction = if card == 0 { &lesson.summary[..] } else { &[] };
     let played = played_card(lesson, card);
-    let setup = [lesson.scenario_before(played).as_slice(), lesson.cards[played].premise()].concat();
+    let setup = match &lesson.cards[played].knob {
+        Some(knob) => knob.scenario(lesson, played, knob.start),
+        None => [lesson.scenario_before(played).as_slice(), lesson.cards[played].premise()].concat(),
+    };
     let mut text = format!("# {}\n\n{}\n\n", lesson.title, Lesson::FORMAT_BLOCK);
     text += &format!("{}## {title}\n\n", fence("genesis", &setup));
     text += &fence("scene", lesson.scene_block(played));

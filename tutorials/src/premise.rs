@@ -61,9 +61,12 @@ fn states_fault(sentence: &str, line: &str) -> bool {
 }
 
 impl Lesson {
-    /// The run as the student finds it on this card: [`Lesson::history`], and then the premise.
+    /// The run as the student finds it on this card: [`Lesson::history`], and then the premise. A knob has its own run.
     pub fn opening(&self, card: usize) -> Result<History, String> {
-        self.after_premise(card, self.history(card)?)
+        match self.cards.get(card).and_then(|step| step.knob.as_ref()) {
+            Some(knob) => Ok(knob.run(self, card, knob.start)?.0),
+            None => self.after_premise(card, self.history(card)?),
+        }
     }
 
     pub(crate) fn after_premise(&self, card: usize, mut history: History) -> Result<History, String> {

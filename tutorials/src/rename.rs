@@ -49,6 +49,8 @@ pub fn rename_in_lesson(text: &str, from: &str, to: &str) -> String {
             Some(("solution" | "wrong" | "also", _)) if block == "goal" => 0,
             Some(("reached" | "avoid", _)) if block == "goal" => line.find(" :: ").unwrap_or(0),
             Some(("harm" | "setting", _)) if block == "story" => line.find(" :: ").unwrap_or(0),
+            Some(("name" | "find", _)) if block == "knob" => line.len(),
+            _ if block == "knob" => line.rfind(" :: ").unwrap_or(0),
             _ if block == "story" && !line.contains(" :: ") => 0,
             _ if block == "story" => {
                 let (script, caption) = line.split_at(line.find(" :: ").unwrap_or(0));

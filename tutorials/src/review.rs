@@ -20,6 +20,7 @@
 //! - Other actions: A taught action that reaches the goal, alone or in place of one step of the solution, and is not
 //!   listed under `also:`, `avoid:` or `wrong:`.
 //! - Stories: A harm that does not occur, or that occurs without the story's rules and settings too.
+//! - Knobs: A position whose condition does not hold.
 //! - Comparison: A `compare` line for a cluster that cannot be built, or that equals the card's own.
 //!
 //! The checks do not read the labels inside the picture, and do not try longer detours or another order of the
@@ -40,7 +41,7 @@ use crate::lesson::{Card, CardContent, Lesson, Predict, SceneTracker};
 use crate::moment::Moment;
 use crate::prose::{Block, Inline};
 use crate::syllabus::place;
-use crate::{CHAPTERS, Chapter};
+use crate::{CHAPTERS, Chapter, Knob};
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::Count;
@@ -87,7 +88,8 @@ impl Card {
     pub(crate) fn words_before(&self) -> f64 {
         let question = self.predict.iter().flat_map(|predict| &predict.question);
         let goal = self.goal.iter().flat_map(|goal| &goal.text);
-        count_words(&runs(&self.before.text).chain(question).chain(goal).collect::<Vec<_>>())
+        let task = self.knob.iter().flat_map(|knob| &knob.task);
+        count_words(&runs(&self.before.text).chain(question).chain(goal).chain(task).collect::<Vec<_>>())
     }
 
     /// The number of words shown after the script has run, including the longest answer explanation.
@@ -97,7 +99,7 @@ impl Card {
         count_words(&runs(&self.after.text).collect::<Vec<_>>()) + longest.fold(0.0, f64::max)
     }
 
-    /// The text of the takeaway, the act, the stories and the ending.
+    /// The text of the takeaway, the act, the stories, the knob and the ending.
     fn extra_runs(&self) -> Vec<Inline> {
         let mut all = self.goal.as_ref().and_then(|goal| goal.takeaway.clone()).unwrap_or_default();
         if let Some(act) = self.act.clone() {
@@ -111,6 +113,7 @@ impl Card {
             all.extend(story.captions().map(|caption| Inline::Text(caption.replace('*', ""))));
             all.extend_from_slice(&story.harm);
         }
+        all.extend(self.knob.iter().flat_map(Knob::runs));
         all.extend(self.ending.next_question.clone().unwrap_or_default());
         all
     }
@@ -137,6 +140,7 @@ impl Lesson {
                 + at(card.predict.is_some(), 20.0)
                 + at(!card.script.is_empty(), 12.0)
                 + at(card.act.as_ref().is_some_and(|act| act.targets.len() > 1), 10.0)
+                + at(card.knob.is_some(), 25.0)
                 + at(card.goal.is_some(), 60.0)
         });
         (seconds.sum::<f64>() / 60.0).ceil() as u32
@@ -154,6 +158,9 @@ impl Lesson {
         found.extend(self.check_run());
         found.extend(self.check_storyboards());
         for (index, card) in self.cards.iter().enumerate() {
+            for problem in card.knob.iter().flat_map(|knob| knob.check(self, index)) {
+                found.push(format!("card {} '{}', {problem}", index + 1, card.title));
+            }
             for story in &card.stories {
                 let place =
                     format!("card {} '{}', the story of option {}", index + 1, card.title, story.option + 1);

@@ -10,7 +10,7 @@ use crate::normalise::{entry, split_label};
 use crate::parse::{self, LessonError};
 use crate::premise::ASK;
 use crate::review::check_node;
-use crate::{act, answer_story, drawing, ending, spot};
+use crate::{act, answer_story, drawing, ending, knob, spot};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, ScriptRunner, ScriptTiming};
@@ -265,17 +265,19 @@ impl Lesson {
             script.check_scenes(&history)?;
             script.check_spots(&history)?;
         }
-        rehearse_stories(source, &sections, timing, &mut budget)
+        rehearse_side_runs(source, &sections, timing, &mut budget)
     }
 }
 
-fn rehearse_stories(
+/// Rehearses the runs of stories and knobs.
+fn rehearse_side_runs(
     source: &str,
     sections: &[Section<'_>],
     timing: ScriptTiming,
     budget: &mut Budget,
 ) -> Result<(), LessonError> {
-    if sections.iter().all(|section| blocks(section, answer_story::KEYWORD).next().is_none()) {
+    let has = |kind| sections.iter().any(|section| blocks(section, kind).next().is_some());
+    if !has(answer_story::KEYWORD) && !has(knob::KEYWORD) {
         return Ok(());
     }
     let lesson = Lesson::read(source)?;
@@ -285,6 +287,17 @@ fn rehearse_stories(
                 |message| LessonError { line: fence.line, message: format!("in this story: {message}") };
             let begun = ScriptRunner::begin_with(&story.scenario(&lesson, card), timing);
             budget.run(begun.map_err(|error| wrong(error.message))?, &|error| wrong(error.message))?;
+        }
+        for (fence, knob) in blocks(section, knob::KEYWORD).zip(&lesson.cards[card].knob) {
+            for (index, position) in knob.positions.iter().enumerate() {
+                let wrong = |message| LessonError {
+                    line: fence.line,
+                    message: format!("in this knob, at '{}': {message}", position.label),
+                };
+                let begun = ScriptRunner::begin_with(&knob.scenario(&lesson, card, index).join("\n"), timing);
+                budget.run(begun.map_err(|error| wrong(error.message))?, &|error| wrong(error.message))?;
+                knob.run(&lesson, card, index).map_err(wrong)?;
+            }
         }
     }
     Ok(())

@@ -13,6 +13,9 @@ use crate::glossary::{Term, places};
 use crate::lesson::{Card, Lesson};
 use crate::{CHAPTERS, Chapter, course};
 
+/// The captions of this many lessons at the start of the course name no timeout by its setting.
+const LESSONS_WITHOUT_TIMEOUTS: usize = 4;
+
 /// The kinds of action that a lesson's menus can offer, each with the number of the lesson that explains it. Actions
 /// that repair a fault have no number and are always offered.
 const ACTIONS: &[(&str, Option<usize>)] = &[
@@ -74,6 +77,8 @@ pub(crate) fn place(name: &str) -> Option<usize> {
 pub struct Syllabus {
     /// The terms that a later card or lesson introduces.
     later_terms: Vec<Term>,
+    /// Whether the names of timeouts count as such terms.
+    hides_timeouts: bool,
     /// The kinds of action that have been shown.
     actions: Vec<&'static str>,
 }
@@ -81,7 +86,9 @@ pub struct Syllabus {
 impl Syllabus {
     /// The first word in `text` that has not been taught.
     pub fn untaught<'a>(&self, text: &'a str) -> Option<&'a str> {
-        places(text, &self.later_terms).first().map(|&(from, to, _)| &text[from..to])
+        let term = places(text, &self.later_terms).first().map(|&(from, to, _)| &text[from..to]);
+        let mut words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '.');
+        term.or_else(|| words.find(|word| self.hides_timeouts && word.trim_end_matches('.').ends_with(".ms")))
     }
 
     /// Whether the action in this script line has been taught.
@@ -113,7 +120,8 @@ impl Lesson {
             let lesson = number.and_then(|number| place(CHAPTERS[number - 1].name));
             lesson < Some(own) || (lesson == Some(own) && is_shown(kind))
         };
-        Syllabus { later_terms, actions: ACTIONS.iter().filter(is_taught).map(|row| row.0).collect() }
+        let actions = ACTIONS.iter().filter(is_taught).map(|row| row.0).collect();
+        Syllabus { later_terms, hides_timeouts: own < LESSONS_WITHOUT_TIMEOUTS, actions }
     }
 }
 
@@ -132,15 +140,20 @@ mod tests {
     #[test]
     fn a_term_is_taught_from_the_card_that_introduces_it() {
         let text = "The broker reads the high watermark.";
-        assert_eq!(syllabus("01-partition", 2).untaught(text), Some("broker"));
-        assert_eq!(syllabus("01-partition", 3).untaught(text), Some("high watermark"));
+        assert_eq!(syllabus("01-partition", 1).untaught(text), Some("broker"));
+        assert_eq!(syllabus("01-partition", 2).untaught(text), Some("high watermark"));
         assert_eq!(syllabus("04-isr", 1).untaught(text), None);
+        let text = "The limit is 30 s (replica.lag.time.max.ms).";
+        assert_eq!(
+            [syllabus("04-isr", 2), syllabus("15-acks", 0)].map(|it| it.untaught(text).is_some()),
+            [true, false]
+        );
     }
 
     #[test]
     fn an_action_is_taught_from_the_card_that_shows_it() {
-        assert!(!syllabus("01-partition", 2).teaches("crash broker-1"));
-        assert!(syllabus("01-partition", 3).teaches("crash broker-1"));
+        assert!(!syllabus("01-partition", 1).teaches("crash broker-1"));
+        assert!(syllabus("01-partition", 2).teaches("crash broker-1"));
         assert!(!syllabus("04-isr", 7).teaches("crash broker-1 unflushed"));
         assert!(syllabus("16-retries", 0).teaches("call broker-1 shutdown"));
     }

@@ -52,4 +52,8 @@ signs! {
     Brokers "brokers";
     /// Which replicas outside the ISR are eligible to lead.
     Elr "elr";
+    /// The terms record, offset, replica and ISR in labels, which get everyday words instead.
+    Terms "terms";
+    /// The clock in the page's header, the settings of timers and the names of invariants.
+    Internals "internals";
 }

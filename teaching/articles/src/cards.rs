@@ -77,7 +77,8 @@ fn answer_key(cards: &[CardText], lang: Lang) -> Html {
 fn figures(body: &mut Body, lesson: &Lesson, card: usize) -> Result<Html, String> {
     let step = &lesson.cards[card];
     let has_question = step.predict.is_some();
-    let is_same = step.script.is_empty() && step.genesis.is_empty() && step.scene.is_empty();
+    let is_same =
+        step.script.is_empty() && step.genesis.is_empty() && step.scene.is_empty() && step.knob.is_none();
     if step.sums_up() || (is_same && card > 0 && !has_question) {
         return Ok(html! {});
     }

@@ -3,7 +3,7 @@
 use crate::lesson_rubric::migrate::numbered_parts;
 use crate::replay::Objective;
 use crate::{ItemMark, LessonRubric, Rubric, Score, Verdict, Work};
-use kraftscope_tutorials::card_names::{CardNames, NUMBERED_TASKS};
+use kraftscope_tutorials::card_names::{CardNames, NUMBERED_TASKS, RETIRED_TASKS};
 use kraftscope_tutorials::{Challenge, Lesson};
 use std::sync::{Arc, OnceLock};
 
@@ -13,7 +13,7 @@ pub(crate) struct Quiz {
     name: String,
     lesson: Arc<Lesson>,
     names: CardNames<'static>,
-    /// The label of each task, current or numbered. Its start is computed when an answer first needs it.
+    /// The label of each task, current, retired or numbered. Its start is computed when an answer first needs it.
     goals: Vec<(String, OnceLock<Result<Objective, String>>)>,
 }
 
@@ -22,7 +22,9 @@ impl Quiz {
         let names = CardNames::of(&name);
         let current = (0..lesson.cards.len()).filter(|card| lesson.cards[*card].goal.is_some());
         let numbered = numbered_parts(&names).into_iter().filter(|(_, right)| right.is_none());
-        let labels = current.map(|card| names.label(card)).chain(numbered.map(|(label, _)| label));
+        let retired = current.clone().flat_map(|card| names.replaced(card)).map(|name| (*name).to_owned());
+        let labels =
+            current.map(|card| names.label(card)).chain(retired).chain(numbered.map(|(label, _)| label));
         let goals = labels.map(|label| (label, OnceLock::new())).collect();
         Quiz { name, lesson: Arc::new(lesson), names, goals }
     }
@@ -72,9 +74,13 @@ impl Quiz {
 
     fn challenge(&self, label: &str) -> Result<Objective, String> {
         let missing = || format!("the card '{label}' has no task");
-        if let Some(card) = self.names.numbered_card(label) {
-            let heading = format!("{} {}", self.name, card.name);
-            let text = NUMBERED_TASKS.split("\n== ").find_map(|section| section.strip_prefix(&heading));
+        let earlier = match self.names.numbered_card(label) {
+            Some(card) => Some((NUMBERED_TASKS, card.name)),
+            None => self.names.find_same(label).is_none().then_some((RETIRED_TASKS, label)),
+        };
+        if let Some((tasks, card)) = earlier {
+            let heading = format!("{} {card}", self.name);
+            let text = tasks.split("\n== ").find_map(|section| section.strip_prefix(&heading));
             let challenge = Challenge::read(text.ok_or_else(missing)?).map_err(|error| error.to_string())?;
             return Objective::new(challenge, None);
         }

@@ -1,6 +1,6 @@
 //! A card's `story` block: a wrong option plays out, up to the harm that it does.
 //!
-//! A story departs from the lesson by overrides or by settings. Its faults alone must do no harm.
+//! A story departs from the lesson by rules that Kafka does not have, or by settings. Its faults alone must do no harm.
 
 mod parse;
 mod run;
@@ -29,6 +29,8 @@ pub struct AnswerStory {
     pub condition: String,
     /// The description of its own cluster. Without one, it continues from the card's question.
     pub cluster: Option<String>,
+    /// The rules and settings that are added to that description.
+    pub cluster_departures: String,
     /// Its script.
     pub lines: Vec<StoryLine>,
     /// How many of the lines have run before its first step.
@@ -42,7 +44,7 @@ pub struct StoryLine {
     pub script: String,
     /// The caption of the step that it ends. It is empty inside a step.
     pub caption: String,
-    /// Whether it is an override or a setting.
+    /// Whether it is a rule or a setting.
     pub is_departure: bool,
 }
 

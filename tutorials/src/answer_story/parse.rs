@@ -13,29 +13,30 @@ impl Card {
     pub(crate) fn read_story(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {
         let mut story = AnswerStory { option: self.read_story_option(fence)?, ..AnswerStory::default() };
         let mut is_cluster = fence.entries().any(|line| fold_line(line.text.trim()) == SEPARATOR);
+        let mut has_rule = false;
         for line in fence.entries().skip(1) {
             let text = line.text.trim();
             match entry(text).as_ref().map(|(key, rest)| (key.as_str(), *rest)) {
                 _ if text == "later" => story.is_deferred = true,
+                Some(("rule", rule)) => {
+                    has_rule = true;
+                    story.add_departure(rule, is_cluster);
+                }
+                Some(("setting", rest)) if let Some((name, setting)) = split_label(rest) => {
+                    story.setting = Some(name.trim().to_owned());
+                    story.add_departure(setting, is_cluster);
+                }
                 _ if is_cluster => {
                     is_cluster = fold_line(text) != SEPARATOR;
                     story.cluster.get_or_insert_default().extend([&*fold_line(text), "\n"]);
                 }
                 _ if text == ASK => story.premise = story.lines.len(),
-                Some(("rule", action)) if verb(&fold_line(action)) == Some("what-if") => {
-                    story.lines.push(StoryLine::departure(action));
-                }
-                Some(("setting", rest)) if let Some((name, action)) = split_label(rest) => {
-                    story.setting = Some(name.trim().to_owned());
-                    story.lines.push(StoryLine::departure(action));
-                }
                 Some(("harm", rest)) if let Some((harm, condition)) = split_label(rest) => {
                     story.harm = prose::line(harm.trim());
                     story.condition = fold_line(condition).trim().to_owned();
                 }
-                Some(("rule" | "setting" | "harm", _)) => {
-                    let expected =
-                        "expected 'rule: what-if …', 'setting: name :: LINE' or 'harm: text :: CONDITION'";
+                Some(("setting" | "harm", _)) => {
+                    let expected = "expected 'setting: name :: LINE' or 'harm: text :: CONDITION'";
                     return fail(line.number, expected);
                 }
                 _ => {
@@ -44,7 +45,9 @@ impl Card {
                 }
             }
         }
-        story.check_shape().map_err(|message| LessonError { line: fence.line, message: message.into() })?;
+        story
+            .check_shape(has_rule)
+            .map_err(|message| LessonError { line: fence.line, message: message.into() })?;
         self.stories.push(story);
         Ok(())
     }
@@ -73,19 +76,25 @@ impl StoryLine {
         let script = fold_line(script).trim().to_owned();
         StoryLine { script, caption: caption.trim().to_owned(), is_departure: false }
     }
-
-    fn departure(script: &str) -> StoryLine {
-        StoryLine { is_departure: true, ..StoryLine::new(script, "") }
-    }
 }
 
 impl AnswerStory {
-    fn check_shape(&self) -> Result<(), &'static str> {
+    fn add_departure(&mut self, line: &str, is_cluster: bool) {
+        let line = StoryLine { is_departure: true, ..StoryLine::new(line, "") };
+        if is_cluster {
+            self.cluster_departures.extend([&line.script, "\n"]);
+        } else {
+            self.lines.push(line);
+        }
+    }
+
+    fn check_shape(&self, has_rule: bool) -> Result<(), &'static str> {
         let (unseen, seen) = self.lines.split_at(self.premise);
-        let has_rule = self.lines.iter().any(|line| verb(&line.script) == Some("what-if"));
+        let departs = has_rule || self.setting.is_some();
+        let has_rule = has_rule || self.lines.iter().any(|line| verb(&line.script) == Some("what-if"));
         if self.condition.is_empty() {
             Err("a story needs its result: add 'harm: text :: CONDITION'")
-        } else if !self.lines.iter().any(|line| line.is_departure) || has_rule == self.setting.is_some() {
+        } else if !departs || has_rule == self.setting.is_some() {
             Err(
                 "a story needs either 'rule:' lines or 'setting:' lines, which say how it departs from the lesson",
             )

@@ -2,6 +2,7 @@
 
 use super::AnswerStory;
 use crate::Lesson;
+use crate::script::SEPARATOR;
 use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::history::{History, Intervention, MAX_EVENTS_PER_LINE};
 use kraftscope_core::scenario::Condition;
@@ -19,31 +20,39 @@ pub struct StoryRun {
     pub hidden: Vec<Sign>,
     /// One step for each caption.
     pub steps: Vec<BeatStep>,
-    /// The actions of the story that are neither overrides nor settings.
+    /// The actions of the story that are neither rules nor settings.
     faults: Vec<Intervention>,
+}
+
+/// The description of a cluster, with further lines above its separator.
+fn with_lines(cluster: &str, lines: &str) -> String {
+    cluster.replacen(SEPARATOR, &[lines, SEPARATOR].concat(), 1)
 }
 
 impl AnswerStory {
     /// The whole story as scenario text.
     pub(crate) fn scenario(&self, lesson: &Lesson, card: usize) -> String {
         let mut lines = match &self.cluster {
-            Some(cluster) => vec![cluster.clone()],
+            Some(cluster) => vec![with_lines(cluster, &self.cluster_departures)],
             None => [&lesson.scenario_before(card), lesson.cards[card].premise()].concat(),
         };
         lines.extend(self.lines.iter().map(|line| line.script.clone()));
         lines.join("\n") + "\n"
     }
 
-    fn start(&self, lesson: &Lesson, card: usize) -> Result<History, String> {
+    /// The run before its script, with these additional lines in its own cluster.
+    fn start(&self, lesson: &Lesson, card: usize, departures: &str) -> Result<History, String> {
         match &self.cluster {
-            Some(cluster) => History::from_text(cluster).map_err(|error| error.to_string()),
+            Some(cluster) => {
+                History::from_text(&with_lines(cluster, departures)).map_err(|error| error.to_string())
+            }
             None => lesson.opening(card),
         }
     }
 
     /// Runs the story, which is on this card. The error identifies the script line.
     pub fn run(&self, lesson: &Lesson, card: usize) -> Result<StoryRun, String> {
-        let mut history = self.start(lesson, card)?;
+        let mut history = self.start(lesson, card, &self.cluster_departures)?;
         let (subject, hidden) = lesson.scene(card, &history.names())?;
         let mut steps = Vec::new();
         let mut faults = Vec::new();
@@ -74,7 +83,7 @@ impl AnswerStory {
         if !run.history.holds(&harm) {
             return Err(format!("'{}' does not hold at the end of the story", self.condition));
         }
-        let mut control = self.start(lesson, card)?;
+        let mut control = self.start(lesson, card, "")?;
         for fault in run.faults {
             control.run_to(fault.time, MAX_EVENTS_PER_LINE);
             control.act(fault.time.max(control.now()), fault.action).map_err(|error| error.to_string())?;

@@ -30,7 +30,7 @@ fn a_mistake_in_a_story_is_reported_with_its_place() {
     for (old, new, expected) in [
         ("option: 2", "option: 1", "line 14: start with 'option: N'"),
         ("option: 2", "option: 0", "line 14: start with 'option: N'"),
-        ("rule: what-if", "rule: whatever", "line 18: expected 'rule: what-if"),
+        ("rule: what-if", "rule: whatever", "line 14: in this story: "),
         ("rule: what-if", "what-if", "line 14: a story needs either"),
         (" :: Broker 2 takes over.", "", "line 14: end the story's last script line"),
         ("harm: Tea is lost. :: lost = 1", "", "line 14: a story needs its result"),
@@ -64,5 +64,5 @@ fn each_story_of_the_core_course_is_short_and_its_harm_needs_the_wrong_answer() 
         }
         counts.extend((count > 0).then_some(count));
     }
-    assert!(counts.len() >= 5 && counts.iter().sum::<usize>() >= 8, "{counts:?}");
+    assert!(counts.len() == 7 && counts.iter().sum::<usize>() >= 25, "{counts:?}");
 }

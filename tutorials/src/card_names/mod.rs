@@ -14,6 +14,8 @@ use crate::parse;
 use migrate::NUMBERED;
 use std::ops::RangeInclusive;
 
+/// The tasks that another task has replaced, each below a line `== LESSON CARD`. Their answers keep their points.
+pub const RETIRED_TASKS: &str = include_str!("retired-tasks.txt");
 const CURRENT: &str = include_str!(concat!(env!("OUT_DIR"), "/card-names.txt"));
 
 /// The names of the cards of one lesson or article.

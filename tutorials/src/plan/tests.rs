@@ -178,7 +178,7 @@ fn a_lesson_and_a_run_of_format_3_are_written_in_the_newest_format() {
     let text = format!("plan 3\nfrom replication\nstep lesson:15-acks:2-5 8\nstep {} 5\n", run.step(5).name);
     let mut plan = Plan::open(&text, Lang::English).unwrap();
     assert!(Edits::of(&plan).text().starts_with(&text.replace("plan 3", "plan 6")));
-    assert_eq!(plan.steps.remove(0).kind, StepKind::Lesson("15-acks".into(), 2..=5));
+    assert_eq!(plan.steps.remove(0).kind, StepKind::Lesson("15-acks".into(), 2..=6));
     assert_eq!(Addition::parse(&plan.steps.remove(0).name), Some(run));
     assert!(Edits::of(&plan).text().starts_with("plan 6\n"));
 }
@@ -216,7 +216,7 @@ fn a_range_in_format_3_still_has_the_cards_that_had_its_numbers() {
 fn the_steps_that_shorter_ones_have_replaced_keep_their_cards_and_questions() {
     for (plan, step, cards) in [
         ("replication", "failover", 1..=7),
-        ("replication", "election", 1..=5),
+        ("replication", "election", 1..=3),
         ("elections", "failover", 1..=7),
         ("designs", "zookeeper", 1..=5),
         ("designs", "log", 1..=5),

@@ -12,7 +12,15 @@ fn lesson(chapter: &Chapter, language: Lang) -> Lesson {
 
 fn story_skeleton(story: &kraftscope_tutorials::AnswerStory) -> String {
     let lines: Vec<_> = story.lines.iter().map(|line| (&line.script, line.is_departure)).collect();
-    format!("{:?}", (story.option, story.is_deferred, &story.cluster, lines, story.premise, &story.condition))
+    let cluster = (&story.cluster, &story.cluster_departures);
+    format!("{:?}", (story.option, story.is_deferred, cluster, lines, story.premise, &story.condition))
+}
+
+fn knob_skeleton(knob: &kraftscope_tutorials::Knob) -> String {
+    let positions = Vec::from_iter(knob.positions.iter().map(|it| (&it.value, &it.condition)));
+    let figures = Vec::from_iter(knob.gauges.iter().map(|gauge| &gauge.figure));
+    let marks = (knob.start, knob.default, knob.goal);
+    format!("{:?}", (&knob.cluster, &knob.lines, knob.premise, positions, figures, marks))
 }
 
 /// Everything except the prose, which must be the same in every language.
@@ -32,7 +40,8 @@ fn skeleton(card: &Card) -> String {
     let places = card.predict.iter().flat_map(|predict| &predict.answers).map(|answer| &answer.places);
     let targets =
         card.act.iter().flat_map(|act| &act.targets).map(|target| (target.is_right, &target.places));
-    let stories: Vec<_> = card.stories.iter().map(story_skeleton).collect();
+    let stories: Vec<_> =
+        card.stories.iter().map(story_skeleton).chain(card.knob.iter().map(knob_skeleton)).collect();
     let pointing = (Vec::from_iter(places), Vec::from_iter(targets), &card.ending.pins);
     let has_lines = [
         card.predict.as_ref().is_some_and(|predict| predict.given.is_some()),

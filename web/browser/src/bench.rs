@@ -29,6 +29,7 @@ enum Measurement {
     Sequence,
     Labs,
     Why,
+    Knobs,
     Drills,
     Whiteboard,
     Search,
@@ -76,6 +77,7 @@ pub(crate) fn run(args: Args) -> Result<()> {
         Some(Measurement::Sequence) => sequence,
         Some(Measurement::Labs) => labs,
         Some(Measurement::Why) => why,
+        Some(Measurement::Knobs) => knobs,
         Some(Measurement::Drills) => drills,
         Some(Measurement::Whiteboard) => whiteboard,
         Some(Measurement::Search) => search,
@@ -101,6 +103,7 @@ fn all(page: &mut Page) -> Result<Value> {
         "sequence": sequence(page)?,
         "bug-search": bug_search(page)?,
         "why": why(page)?,
+        "knobs": knobs(page)?,
         "comparisons": comparisons(page)?,
         "drills": drills(page)?,
         "labs": labs(page)?,
@@ -159,6 +162,32 @@ fn scenes(page: &mut Page) -> Result<Value> {
             _ => ", ZooKeeper, 64 brokers, 1000 partitions",
         };
         report.insert(format!("{scene}{cluster}"), played(page, SCENE_FRAMES)?);
+    }
+    Ok(report.into())
+}
+
+/// Milliseconds from a move of each knob of the core course to the next painted frame.
+fn knobs(page: &mut Page) -> Result<Value> {
+    let body = "const slider = document.querySelector('[data-testid=knob]');
+        const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+        return (async () => {
+            const times = [];
+            while (times.length < 40) {
+                await painted();
+                const began = performance.now();
+                slider.value = (Number(slider.value) + 1) % (Number(slider.max) + 1);
+                slider.dispatchEvent(new Event('input', { bubbles: true }));
+                await painted();
+                times.push(Math.round(performance.now() - began));
+            }
+            times.sort((a, b) => a - b);
+            return { median: times[20], max: times[39] };
+        })();";
+    let mut report = serde_json::Map::new();
+    for link in cases::KNOBS {
+        page.open(link)?;
+        page.wait_until("document.querySelector('[data-testid=knob]')")?;
+        report.insert(link.to_owned(), page.run(body, &[])?);
     }
     Ok(report.into())
 }

@@ -133,7 +133,7 @@ fn the_arrow_keys_stay_within_a_card() {
     let card = |model: &Model| model.activity.lesson().map(|lesson_state| lesson_state.index);
     let start = model.session.event();
     assert_eq!(press(&mut model, TimeMsg::Forward), None, "the question comes first");
-    model.send(LessonMsg::Answer(0));
+    model.send(LessonMsg::Answer(1));
     (0..20).for_each(|_| _ = press(&mut model, TimeMsg::Forward));
     let end = model.session.event();
     assert!(card(&model) == Some(2) && model.playback.end().is_none() && end > start);
@@ -153,7 +153,7 @@ fn a_presentation_shows_the_same_captions_as_a_lesson() {
         if present {
             model.send(PresentMsg::Toggle);
         } else {
-            model.send(LessonMsg::Answer(0));
+            model.send(LessonMsg::Answer(1));
             model.send(TimeMsg::Pause);
         }
         let mut seen = Vec::new();
@@ -179,9 +179,9 @@ fn a_presentation_shows_the_same_captions_as_a_lesson() {
 #[test]
 fn a_summary_without_its_own_cluster_shows_the_one_that_the_student_left() {
     let mut model = first_screen();
-    model.send(LessonMsg::OpenAt("04-isr".into(), 7));
+    model.send(LessonMsg::OpenAt("08-unclean-election".into(), 6));
     let OpenActivity::Lesson(state) = &mut model.activity else { panic!("no lesson is open") };
-    std::rc::Rc::make_mut(&mut state.lesson).cards[8].genesis.clear();
+    std::rc::Rc::make_mut(&mut state.lesson).cards[7].genesis.clear();
     act(&mut model, "start broker-2");
     while !model.activity.lesson().is_some_and(|lesson_state| lesson_state.progress().reached) {
         model.send(TimeMsg::Play);

@@ -252,7 +252,7 @@ impl App {
                 .unwrap_or_else(|| activities::lesson::card(model, &self.send))
         };
         let (look, intro, words) = match model.welcome {
-            true => ("is-quiet", welcome::intro(model), welcome::welcome(model, &self.send)),
+            true => ("is-quiet", welcome::intro(model, &self.send), welcome::welcome(model, &self.send)),
             false => ("is-quiet is-lesson", Html::default(), card()),
         };
         Body {
@@ -360,6 +360,7 @@ impl App {
             return activities::answer_story::framed(stage, model, story);
         }
         let stage = activities::consequence::marked(viewpoint::framed(stage, model, &self.send), model);
+        let stage = activities::lesson::knob::framed(stage, model, &self.send);
         let stage = super::old_release::framed(stage, model);
         let stage = activities::compare::framed(stage, model, &self.send);
         let stage = activities::drawn::framed(stage, model, &self.send);

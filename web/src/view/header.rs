@@ -38,7 +38,9 @@ pub(crate) fn header(model: &Model, screens: &Screens, send: &Dispatcher) -> Htm
         lang: model.lang,
         section: model.section(),
         title: card.map(|(lesson, _)| lesson.title.clone()).unwrap_or_default(),
-        has_clock: is_staged && (model.is_quiet() || model.profile().has_header_clock),
+        has_clock: is_staged
+            && (model.is_quiet() || model.profile().has_header_clock)
+            && !model.hidden().contains(&kraftscope_words::Sign::Internals),
         back_link: back_link.into_iter().collect(),
         send: send.clone(),
     };

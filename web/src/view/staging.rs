@@ -26,7 +26,8 @@ pub(crate) fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Ht
     let own = with_guesses(scene(model, &model.session, frames.clone(), ask.clone()), model, send);
     let label = tr(model.lang, "stage.label");
     let Some(beside) = model.beside.as_ref() else {
-        return html! { <section class="stage" aria-label={label} data-testid="stage"><Scene ..own /></section> };
+        let success = super::activities::lesson::success(model);
+        return html! { <section class="stage" aria-label={label} data-testid="stage"><Scene ..own />{ for success }</section> };
     };
     if beside.has_bars() {
         let shown = if beside.is_shown {
@@ -85,6 +86,7 @@ pub(crate) fn scene(model: &Model, session: &Session, frames: Frames, on: Callba
     // A premise that ends with a crash would otherwise show envelopes leaving the dead nodes.
     let is_premise =
         model.profile().has_open_question && model.profile().goal.is_none() && model.reel.shot().is_none();
+    let has_knob = model.activity.lesson().is_some_and(|state| state.now().knob.is_some());
     let live = if model.session.is_fed() { live::cluster(model) } else { None };
     let guests = live.into_iter().flat_map(|live| live.guests.iter());
     let replies =
@@ -125,10 +127,12 @@ pub(crate) fn scene(model: &Model, session: &Session, frames: Frames, on: Callba
             && !model.is_recording(),
         decision: if std::ptr::eq(session, &model.session) { model.highlighted_decision() } else { None },
         settings: crate::input::menu::setting::changeable(model),
-        withholds_losses: model.profile().has_open_question,
+        withholds_losses: model.profile().has_open_question && !has_knob,
         hides_routine: experiment::is_between_beats(model)
             || demonstration::is_still(model)
+            || has_knob
             || (is_premise && model.subject() == Subject::Cluster),
+        hides_countdowns: has_knob,
         hides_keys: model.profile().hides_keys,
         explains: model.explains_clicks(),
         guesses: Vec::new(),

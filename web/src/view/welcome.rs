@@ -4,13 +4,26 @@ use super::caption::{Controls, caption, controls};
 use super::props::Dispatcher;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::tr;
-use crate::model::{ActMsg, Model, PageMsg};
+use crate::model::{ActMsg, Model, Overlay, PageMsg};
+use kraftscope_core::id::NodeId;
 use kraftscope_tutorials::CHAPTERS;
 use yew::prelude::*;
 
-/// The line that introduces the page.
-pub(super) fn intro(model: &Model) -> Html {
-    html! { <p class="intro"><b>{ tr(model.lang, "welcome.title") }</b>{ " " }{ tr(model.lang, "welcome.text") }</p> }
+/// The line that introduces the page. It offers the visitor an order of their own, and at the end the sandbox.
+pub(super) fn intro(model: &Model, send: &Dispatcher) -> Html {
+    let lang = model.lang;
+    let order = PageMsg::Open(Overlay::OwnRecord(NodeId::producer(1)));
+    html! {
+        <p class="intro">
+            <b>{ tr(lang, "welcome.title") }</b>{ " " }
+            if let Some(invitation) = model.invitation() {
+                <button class="intro-link is-invitation" data-testid="welcome-invitation" onclick={send.on_click(PageMsg::AcceptInvitation)}>{ invitation }</button>
+            } else {
+                { tr(lang, "welcome.text") }{ " " }
+                <button class="intro-link" data-testid="welcome-order" onclick={send.on_click(order)}>{ tr(lang, "welcome.order") }</button>
+            }
+        </p>
+    }
 }
 
 /// The first screen's strip: the caption and three ways to continue.

@@ -9,6 +9,7 @@ pub mod memo;
 pub mod prose;
 mod qr;
 mod reproduction;
+pub(crate) mod slider;
 mod values;
 
 pub(crate) use dialog::{DialogError, DialogMessages, dialog, live_region};

@@ -13,8 +13,9 @@ use crate::world::step::Step;
 use alloc::vec::Vec;
 use core::ops::Range;
 use kraftscope_protocol::config::Acks;
-use kraftscope_protocol::id::{NodeId, NodeKind, Offset, TopicPartition};
+use kraftscope_protocol::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_protocol::log::Log;
+use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::Record;
 use kraftscope_protocol::time::Span;
@@ -32,6 +33,8 @@ const MAX_DISTANCE: u64 = 500;
 pub struct KeyRecords {
     /// The latest first.
     records: [Option<RecordId>; MAX_MOMENTS],
+    /// The latest record that was given a value among steady traffic.
+    typed: Option<RecordId>,
     /// Whether the latest action has sent its record.
     is_latest_sent: bool,
 }
@@ -62,17 +65,25 @@ impl KeyRecords {
         for (record, moment) in found.records.iter_mut().zip(moments) {
             *record = RecordId::of(history, moment);
         }
+        let typed = actions.iter().rfind(|done| typed_value(history, done).is_some());
+        found.typed = typed.and_then(|done| RecordId::of(history, core::slice::from_ref(done)));
         found
     }
 
-    /// The offset to keep in view: that of a lost record, unless a record has just been sent, or else of the latest.
+    /// The offset to keep in view: that of a lost record, unless a record has just been sent, or else of the
+    /// typed or the latest record.
     pub fn offset(&self, sim: &Sim) -> Option<(TopicPartition, Offset)> {
         if !self.is_latest_sent
             && let Some((partition, lost)) = account::lost_records(sim).next()
         {
             return Some((partition, lost.offset));
         }
-        let copy = self.records.iter().flatten().find_map(|record| record.copies(sim).next())?;
+        let sent = if self.is_latest_sent { self.records[0] } else { None };
+        let copy = [sent, self.typed]
+            .into_iter()
+            .chain(self.records)
+            .flatten()
+            .find_map(|record| record.copies(sim).next())?;
         Some((copy.partition, copy.offset))
     }
 
@@ -161,6 +172,24 @@ impl RecordId {
 
 fn is_data(record: &Record) -> bool {
     record.producer.kind() == NodeKind::Producer && !record.is_no_op() && !record.is_control()
+}
+
+/// The value that an action gives its record, if steady traffic surrounds that record with others.
+pub fn typed_value(history: &History, done: &Intervention) -> Option<Text> {
+    let Action::Call(_, Command::SendValue { value, .. }) = done.action else { return None };
+    history.genesis().producers.iter().any(|producer| producer.interval > Span::ZERO).then_some(value)
+}
+
+/// The latest record up to the cursor that has a [`typed_value`], with that value.
+pub fn typed_record(history: &History) -> Option<(Track, Text)> {
+    let mut past = history.interventions().iter().rev().filter(|done| done.event <= history.event());
+    let (done, value) = past.find_map(|done| Some((done, typed_value(history, done)?)))?;
+    let Action::Call(producer, Command::SendValue { topic, partition, .. }) = done.action else {
+        return None;
+    };
+    let serial = next_value(Replay::before(history, done.event).sim(), producer);
+    let partition = TopicPartition { topic, partition: partition.unwrap_or_default() };
+    Some((Track { producer, value: serial, partition }, value))
 }
 
 /// The producer that an action tells to send records.

@@ -39,7 +39,7 @@ pub use background::{Background, Tally};
 pub use countdown::{Countdown, Timeout, countdowns};
 pub use finder::Finder;
 pub use hops::{Content, Hop, Meaning, Scout, Sighting, Sign, Urgency};
-pub use key_records::{KeyRecords, RecordCopy};
+pub use key_records::{KeyRecords, RecordCopy, typed_record, typed_value};
 pub use kind::Kind;
 pub use metadata::Cause;
 pub use obstacle::Obstacle;

@@ -152,7 +152,7 @@ fn on_wire(
         }
         None => reading.limit,
     };
-    let lines = (!canvas.stage.is_plain()).then(|| [countdown.timeout.setting().to_owned(), limit]);
+    let lines = canvas.stage.names_internals().then(|| [countdown.timeout.setting().to_owned(), limit]);
     for (text, line) in lines.into_iter().flatten().zip(canvas.footer.rows(2, line_height(size), 0.0)) {
         shapes.push(Shape::text(line.middle(), text, size, Paint::Quiet).centred());
     }
@@ -163,7 +163,7 @@ fn on_wire(
 /// Draws all of it in the footer, and returns its area.
 fn in_footer(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Reading, now: Time) -> Rect {
     let size = canvas.fonts.small;
-    let setting = if canvas.stage.is_plain() { "" } else { countdown.timeout.setting() };
+    let setting = if canvas.stage.names_internals() { countdown.timeout.setting() } else { "" };
     let mut parts = arrange(canvas.footer, size, &reading, setting);
     let limit = parts.bar.cut_right(bold_width_of(&reading.limit, size) + space::NORMAL);
     let bar = Rect::around(parts.bar.middle(), parts.bar.w, BAR_HEIGHT);

@@ -306,8 +306,10 @@ impl Writer<'_> {
         }
         let loss = self.lost_records(note);
         let names_records = loss.is_some();
-        let text = loss.or_else(|| caption::label(&self.stage.words, &note));
-        self.label(Place::Scene, text.unwrap_or_default(), Paint::Bad);
+        if names_records || self.stage.names_internals() {
+            let text = loss.or_else(|| caption::label(&self.stage.words, &note));
+            self.label(Place::Scene, text.unwrap_or_default(), Paint::Bad);
+        }
         let is_in_zookeeper =
             self.beat.main().any(|part| part.node.is_some_and(|at| at.kind() == NodeKind::ZooKeeper));
         if is_in_zookeeper && let Some(stale) = servers::stale_controller(self.after) {

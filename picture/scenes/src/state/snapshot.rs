@@ -4,10 +4,10 @@ use super::belief::Belief;
 use super::metadata::Metadata;
 use crate::{CELLS, Machine};
 use kraftscope_core::beats::{self, Countdown, Subject, Timeout};
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
-use kraftscope_core::view::ClusterView;
+use kraftscope_core::view::{ClusterView, LogView, ReplicaView};
 use kraftscope_core::world::limits::CLIENT_ID;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -19,6 +19,11 @@ pub const DRAWING_CLIENT_ID: &str = "kraftscope-draw";
 pub fn is_drawn(sim: &Sim) -> bool {
     let name = sim.world().machines.configs.setting(NodeId::producer(1), CLIENT_ID);
     name.is_some_and(|name| name.as_str() == DRAWING_CLIENT_ID)
+}
+
+/// The offset after the last record of a log that any leader has committed.
+fn committed_end(log: &LogView) -> Option<Offset> {
+    log.cells.iter().rfind(|cell| cell.ever_committed).map(|cell| cell.offset.next())
 }
 
 /// What a scene knows of the cluster at one event.
@@ -54,6 +59,21 @@ impl Snapshot {
             is_drawn: is_drawn(sim),
             view,
         }
+    }
+
+    /// The same with every leader's high watermark past all that was ever committed, if one lags. A new leader starts
+    /// with the watermark that it had as a follower, but on the first screen an order that was safe stays safe.
+    pub fn with_lasting_commits(&self) -> Option<Snapshot> {
+        let is_lagging = |log: &LogView| log.hw.is_some_and(|hw| Some(hw) < committed_end(log));
+        let is_behind = |copy: &ReplicaView| copy.is_true_leader && is_lagging(&copy.log);
+        self.view.partitions.iter().flat_map(|row| &row.copies).find(|copy| is_behind(copy))?;
+        let mut snapshot = self.clone();
+        let copies = Rc::make_mut(&mut snapshot.view).partitions.iter_mut().flat_map(|row| &mut row.copies);
+        for copy in copies.filter(|copy| is_behind(copy)) {
+            copy.log.hw = committed_end(&copy.log);
+            copy.log.cells.iter_mut().for_each(|cell| cell.committed |= cell.ever_committed);
+        }
+        Some(snapshot)
     }
 
     /// The timer that is drawn outside the wait for it: one that has run for a quarter of its time. An election timer

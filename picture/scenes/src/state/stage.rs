@@ -167,6 +167,11 @@ impl<'a> Stage<'a> {
         self.hidden == PLAIN
     }
 
+    /// Whether a timer is labelled with its setting, and a violation with its invariant.
+    pub(crate) fn names_internals(&self) -> bool {
+        !self.is_plain() && !self.hidden.contains(&Sign::Internals)
+    }
+
     /// Whether this is a pane that has room for the replicas and the producers only.
     pub(crate) fn is_bare(&self) -> bool {
         self.viewer.is_pane && Viewport::of(self).is_narrow && self.room.1 < BARE_BELOW
@@ -175,7 +180,8 @@ impl<'a> Stage<'a> {
     /// Whether acknowledgements have been explained. The first lesson has neither them nor a controller.
     pub(crate) fn names_acknowledgements(&self) -> bool {
         let hides = |sign| self.hidden.contains(&sign);
-        !(hides(Sign::Acks) && (self.subject == Subject::Logs || hides(Sign::Controller)))
+        !(hides(Sign::Acks)
+            && (self.subject == Subject::Logs || hides(Sign::Controller) || hides(Sign::Terms)))
     }
 
     /// The text under `scene.KEY`.
@@ -190,7 +196,8 @@ impl<'a> Stage<'a> {
 
     /// The same with these values.
     pub(crate) fn fill(&self, key: &str, args: &[(&str, String)]) -> String {
-        let plain = self.is_plain().then(|| format!("welcome.scene.{key}"));
+        let early = self.hidden.contains(&Sign::Terms).then(|| format!("scene.early.{key}"));
+        let plain = self.is_plain().then(|| format!("welcome.scene.{key}")).or(early);
         let plain = plain.filter(|key| has(self.words.lang, key));
         t(self.words.lang, &plain.unwrap_or_else(|| ["scene.", key].concat()), args)
     }

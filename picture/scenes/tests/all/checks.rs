@@ -161,7 +161,7 @@ fn verdicts(
             animation.iter().try_for_each(|animation| labels::none_dropped(animation.labels(), last)),
         ),
         ("records travel", animation.iter().try_for_each(|animation| travel(stage, beat, animation, last))),
-        ("a wait shows its timer", timer(beat, &frames)),
+        ("a wait shows its timer", timer(stage, beat, &frames)),
         ("text is large enough", size(stage, last)),
         ("a small cluster needs no scrolling", fits(stage, screen, &snapshots[snapshots.len() - 1], last)),
     ]
@@ -413,7 +413,7 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Animation, last: &Picture)
     })
 }
 
-fn timer(beat: &Beat, frames: &[Picture]) -> CheckResult {
+fn timer(stage: &Stage<'_>, beat: &Beat, frames: &[Picture]) -> CheckResult {
     let Some(countdown) = beat.countdown else {
         return require(beat.kind != Kind::Wait, || "no timer".to_owned());
     };
@@ -421,7 +421,10 @@ fn timer(beat: &Beat, frames: &[Picture]) -> CheckResult {
         frames.iter().filter_map(|frame| frame.items.iter().find(|item| item.key == "countdown")).collect();
     let is_named = |item: &&Item| item.texts().any(|(text, _)| text == countdown.timeout.setting());
     let is_whole = |item: &&Item| item.texts().all(|(text, _)| !text.ends_with('…'));
-    let is_sound = shown.len() == frames.len() && shown.iter().all(is_named) && shown.iter().all(is_whole);
+    let needs_name = !stage.hidden.contains(&Sign::Internals);
+    let is_sound = shown.len() == frames.len()
+        && shown.iter().all(|item| is_named(item) == needs_name)
+        && shown.iter().all(is_whole);
     require(is_sound && shown.first() != shown.last(), || format!("{:?}", countdown.timeout))
 }
 

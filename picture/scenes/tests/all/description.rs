@@ -88,7 +88,8 @@ fn has_record(stage: &Stage<'_>, sections: &[Section], item: &Item) -> Result<()
     let is_by_partition = matches!(stage.subject, Subject::Group(_) | Subject::Logs);
     let mut own = lines(sections, &if is_by_partition { String::new() } else { stage.words.node(owner) });
     own.retain(|line| {
-        line.starts_with(&format!("offset {}:", numbers[0]))
+        let word = if stage.hidden.contains(&Sign::Terms) { "position" } else { "offset" };
+        line.starts_with(&format!("{word} {}:", numbers[0]))
             && line.contains("not committed") == (hatch.opacity > 0.0)
     });
     if let Some(epoch) = numbers.get(1)

@@ -155,8 +155,8 @@ fn the_last_replica_standing_shows_the_minimum_its_unflushed_records_and_the_elr
 
 #[test]
 fn a_producer_shows_an_outdated_leader_and_keeps_its_losses() {
-    assert_says(&after_card("09-zombie-leader", 4), PRODUCER, &["lead", "1"]);
-    let mut history = after_card("09-zombie-leader", 6);
+    assert_says(&after_card("09-zombie-leader", 3), PRODUCER, &["lead", "1"]);
+    let mut history = after_card("09-zombie-leader", 5);
     play(&mut history, &["send producer-1 orders-0; run 200ms"; 20].join(";"));
     assert_says(&history, PRODUCER, &["3 ", "lost"]);
     assert!(!texts_of(&still(&history, LAPTOP), Some(NodeId::producer(2))).concat().contains("lost"));
@@ -164,7 +164,7 @@ fn a_producer_shows_an_outdated_leader_and_keeps_its_losses() {
 
 #[test]
 fn no_wire_points_at_a_zombie_while_a_question_offers_it() {
-    let history = after_card("09-zombie-leader", 3);
+    let history = after_card("09-zombie-leader", 2);
     for (status, is_shown) in [(GuessStatus::Open, false), (GuessStatus::Chosen, true)] {
         let guesses = [Guess { option: 0, spots: vec![Spot::Node(NodeId::broker(1))], status }];
         let picture = still_for(&history, LAPTOP, Viewer::default(), &guesses);

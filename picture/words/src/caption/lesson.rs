@@ -1,6 +1,7 @@
 //! Captions in a lesson, which use only the words that the course has taught.
 //!
-//! An explanation with an untaught word is left out. A sentence with one is replaced by `beat.NAME.plain`.
+//! An explanation with an untaught word is left out. A sentence with one is replaced by `beat.NAME.plain`, or else
+//! by the first screen's.
 
 use super::{Caption, Draft, Phrase, from_key};
 use crate::words::Words;
@@ -44,6 +45,12 @@ pub fn in_lesson(
         } else if beat.kind == Kind::Idle {
             caption = draft.finish("idle");
         }
+    }
+    if is_untaught(&caption.sentence())
+        && matches!(beat.kind, Kind::Replicate | Kind::Read | Kind::Isr | Kind::Truncate | Kind::Fence)
+        && let Some(plain) = plain(words, beat).filter(|plain| !is_untaught(&plain.sentence()))
+    {
+        caption = plain;
     }
     if is_untaught(&caption.why) {
         caption.why.clear();

@@ -141,7 +141,7 @@ fn the_cluster_scene_names_the_partition_of_an_election_and_of_a_lagging_followe
 #[test]
 fn an_idle_caption_names_what_is_in_the_way() {
     for (acks, script, phrase) in [
-        ("1", "run 5s", "while records keep flowing"),
+        ("1", "run 5s", "while more records arrive"),
         ("1", "crash b2; crash b3; run 30s", "while reads of orders-0 are blocked"),
         ("all", "shutdown b2; run 5s; shutdown b3; run 30s", "while orders-0 rejects writes"),
         ("0", "isolate b1; run 30s", "while writes to orders-0 are blocked"),

@@ -122,6 +122,19 @@ pub(super) fn findings(analysis: &Analysis<'_>) -> Vec<Finding> {
     groups(analysis).map(finding).collect()
 }
 
+/// What has become of the record that the user has named.
+pub(super) fn typed_fate(analysis: &Analysis<'_>) -> Option<String> {
+    let (record, value) = kraftscope_core::beats::typed_record(analysis.run.history)?;
+    let partitions = analysis.view.partitions.iter().map(|row| row.partition);
+    let mut tracks = partitions.map(|partition| Track { partition, ..record });
+    let key = match tracks.find_map(|track| analysis.account.ledger().fate(track))?.class {
+        RecordClass::Stored => "typed.kept",
+        RecordClass::Lost => "typed.lost",
+        _ => return None,
+    };
+    Some(analysis.say(key, &[("value", analysis.words.record(value))]))
+}
+
 /// Whether the worst harm is only that writes have waited for too long. Their obstacle is then the reason.
 pub(super) fn is_timeout(analysis: &Analysis<'_>) -> bool {
     let Some(harm) = worst(analysis) else { return false };

@@ -54,7 +54,7 @@ fn unreachable_minimum(analysis: &Analysis<'_>, service: Service, interval: &Int
     let State::SmallIsr(minimum) = interval.state else { return None };
     let replicas = analysis.sim().world().registration(service.partition)?.replicas.len();
     let args = [count(replicas), ("min", minimum.to_string())];
-    (replicas < u32::from(minimum)).then(|| analysis.say("why.few-replicas", &args))
+    (replicas < minimum).then(|| analysis.say("why.few-replicas", &args))
 }
 
 /// The member that holds up a rebalance, because its application is busy for most of it.
@@ -87,7 +87,7 @@ fn missing_coordinator(analysis: &Analysis<'_>, service: Service, interval: &Int
     while replay.sim().now() < middle && replay.advance(history) {}
     let sim = if interval.end == history.now() { history.sim() } else { replay.sim() };
     let Some(partition) = account::coordinator_partition(sim, group) else {
-        let needed = u32::from(history.genesis().settings.offsets_topic_replication_factor);
+        let needed = history.genesis().settings.offsets_topic_replication_factor;
         let brokers = u32::from(history.genesis().brokers);
         return (brokers < needed)
             .then(|| analysis.say("why.offsets.missing", &[count(brokers), ("min", needed.to_string())]));

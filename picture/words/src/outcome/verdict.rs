@@ -38,6 +38,7 @@ pub(super) fn of_run(analysis: &Analysis<'_>) -> Outcome {
         sentences.push(analysis.say(key, &[]));
     }
     sentences.extend(ending);
+    sentences.extend(harms::typed_fate(analysis));
     Outcome {
         headline: analysis.join(&sentences),
         reasons: Vec::from_iter(reason(analysis, &told, has_harm)),

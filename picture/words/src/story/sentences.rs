@@ -101,13 +101,17 @@ impl Narrator<'_> {
         let has_begun = |stop: &Stop| all.iter().any(|it| matches!(&it.turn, Turn::Stop(own) if own == stop));
         let has_end = |stop: &Stop| all.iter().any(|it| matches!(&it.turn, Turn::Resume(own) if own == stop));
         let has_returned = |stop: &Stop| self.passage.stops.iter().any(|open| open.service == stop.service);
+        let is_fault = matches!(self.kind, Kind::Crash | Kind::Pause | Kind::Cut);
         Some(match turn {
             Turn::Stop(stop) if stop.is_open => return None,
             Turn::Stop(stop) if stop.is_absence() => claim("absent.past", &[]),
             // It has just ended, and a later beat says how long it lasted.
             Turn::Stop(stop) if stop.has_resumed() && !has_end(stop) => claim("blocked.past", &[]),
             Turn::Stop(_) => claim("stopped", &[]),
-            Turn::Resume(stop) if (has_begun(stop) || has_returned(stop)) && !stop.is_absence() => {
+            // After a new fault, "writes have resumed" could already be false.
+            Turn::Resume(stop)
+                if (has_begun(stop) || has_returned(stop) || is_fault) && !stop.is_absence() =>
+            {
                 claim("stopped", &[])
             }
             // Nothing resumes where no record has had to wait.

@@ -224,7 +224,9 @@ fn is_consistent(told: &Told) -> Result<(), String> {
             .map(|(_, lane)| lane.at(beat.to.time));
         let has_failed = states.any(|it| it.is_some_and(|it| it.state == State::ClientFailed));
         require(!(has_failed && text.contains("does not poll")), || format!("at {}: {text}", beat.to.time))?;
-        require(!(is_stopped && text.contains("keep flowing")), || format!("at {}: {text}", beat.to.time))?;
+        require(!(is_stopped && text.contains("more records arrive")), || {
+            format!("at {}: {text}", beat.to.time)
+        })?;
     }
     for (beat, telling) in
         told.beats.iter().filter(|(_, it)| it.caption.sentence().contains("removes it from the ISR"))
@@ -402,7 +404,10 @@ fn each_check_fails_on_a_planted_omission() {
             let phrases = told.beats.iter_mut().flat_map(|(_, telling)| &mut telling.caption.phrases);
             phrases.for_each(|phrase| phrase.text = phrase.text.replace("lost", ""));
         },
-        |told| told.beats.last_mut().expect("a beat").1.caption = caption::authored("Records keep flowing."),
+        |told| {
+            told.beats.last_mut().expect("a beat").1.caption =
+                caption::authored("5 s go by while more records arrive.")
+        },
         |told| told.outcome.headline = told.outcome.headline.split_inclusive(". ").take(1).collect(),
         |told| {
             let segments = told.outcome.sheets[0].lanes.iter_mut().flat_map(|lane| &mut lane.segments);

@@ -53,7 +53,8 @@ pub struct LessonRubric {
 }
 
 impl LessonRubric {
-    /// `choices` has the label and the option of each answer, and `goals` the label of each recorded run.
+    /// `choices` has the label and the option of each answer, and `goals` the label of each recorded run. A run on a
+    /// retired task counts for the task that has replaced it, unless that has a run too.
     pub fn new(
         names: &CardNames<'_>,
         rubric: &Rubric,
@@ -62,9 +63,16 @@ impl LessonRubric {
     ) -> LessonRubric {
         let part = |label, correct_option| Part::new(label, correct_option, names, choices, goals);
         let mut current: Vec<Part> = Vec::new();
-        if let Rubric::Cards { questions, goals } = rubric {
+        if let Rubric::Cards { questions, goals: cards_with_goals } = rubric {
             current.extend(questions.iter().map(|(card, right)| part(names.label(*card), Some(*right))));
-            current.extend(goals.iter().map(|card| part(names.label(*card), None)));
+            for &card in cards_with_goals {
+                let own = part(names.label(card), None);
+                let retired =
+                    names.replaced(card).iter().find(|name| goals.contains(name) && !own.is_attempted);
+                current.push(
+                    retired.map_or(own, |name| Part { card: Some(card), ..part((*name).to_owned(), None) }),
+                );
+            }
         }
         let mut rubric = LessonRubric { current, replaced: Vec::new(), original: Vec::new() };
         let numbered = migrate::numbered_parts(names).into_iter().map(|(label, right)| part(label, right));

@@ -29,6 +29,27 @@ fn complete(work: &mut Work) {
     }
 }
 
+/// Where a task has replaced another, keeps the run of only one of the two.
+fn with_one_run_per_card(work: &Work, keeps_retired: bool) -> Work {
+    let names = CardNames::of(&work.item.name);
+    let is_dropped = |label: &str| match names.find_same(label) {
+        Some(card) => {
+            keeps_retired
+                && names.replaced(card).iter().any(|old| work.lines.contains(&format!("goal {old}")))
+        }
+        None => !keeps_retired,
+    };
+    let mut kept = Work::new(work.item.clone());
+    let mut is_kept = true;
+    for line in &work.lines {
+        is_kept = line.strip_prefix("goal ").map_or(is_kept, |label| !is_dropped(label));
+        if is_kept || line.starts_with("chose ") {
+            kept.lines.push(line.clone());
+        }
+    }
+    kept
+}
+
 #[test]
 fn every_released_question_and_task_still_earns_its_point() {
     let items: Vec<String> =
@@ -42,20 +63,26 @@ fn every_released_question_and_task_still_earns_its_point() {
         complete(&mut work);
         all.push(work);
     }
-    let text = Answer::of_work(&task, "a", Vec::new(), all.clone()).text();
-    let submission = Submission { from: String::new(), who: String::new(), text: Ok(text.clone()) };
-    let marks = Grader::new(task).expect("known items").grade(&submission).items;
-    assert_eq!(marks.len(), all.len());
-    for (mark, work) in marks.iter().zip(&all) {
-        let parts = work.lines.iter().filter(|line| line.starts_with("chose ") || line.starts_with("goal "));
-        assert_eq!(
-            mark.points as usize,
-            parts.count(),
-            "{}: students would lose points; see 'Card names' in docs/authoring.md. {}",
-            mark.item,
-            mark.detail
-        );
+    let text_of = |all: &[Work]| Answer::of_work(&task, "a", Vec::new(), all.to_vec()).text();
+    let grader = Grader::new(task.clone()).expect("known items");
+    for keeps_retired in [false, true] {
+        let all = Vec::from_iter(all.iter().map(|work| with_one_run_per_card(work, keeps_retired)));
+        let submission = Submission { from: String::new(), who: String::new(), text: Ok(text_of(&all)) };
+        let marks = grader.grade(&submission).items;
+        assert_eq!(marks.len(), all.len());
+        for (mark, work) in marks.iter().zip(&all) {
+            let parts =
+                work.lines.iter().filter(|line| line.starts_with("chose ") || line.starts_with("goal "));
+            assert_eq!(
+                (mark.points as usize, mark.points),
+                (parts.count(), mark.max),
+                "{}: students would lose points; see 'Card names' in docs/authoring.md. {}",
+                mark.item,
+                mark.detail
+            );
+        }
     }
+    let text = text_of(&all);
     if std::env::var_os("UPDATE_EXPECT").is_some() {
         std::fs::write(FILE, text).expect("the file can be written");
     } else {

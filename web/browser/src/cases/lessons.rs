@@ -163,7 +163,7 @@ fn slides(page: &mut Page) -> Result<()> {
 /// Native tests cover when a card pauses by itself, so this case does not wait for that.
 fn continues(page: &mut Page) -> Result<()> {
     const MAIN: &str = "document.getElementById('lesson-main').dataset.testid";
-    page.open("#lesson=01-partition&card=2")?;
+    page.open("#lesson=01-partition&card=one-server")?;
     page.click("lesson-run")?;
     page.click("play")?;
     page.wait_until(&format!("{MAIN} === 'lesson-continue'"))?;

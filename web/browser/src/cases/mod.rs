@@ -98,6 +98,8 @@ pub(crate) use offline::wait_until_cached;
 pub(crate) use runner::{Args, run};
 pub(crate) use script_api::compare_with_native;
 
+pub(crate) use stories::KNOBS;
+
 use crate::page::{Page, View, thing};
 use anyhow::Result;
 

@@ -1,11 +1,23 @@
-//! What a student does in the core course beside answering: acts in the picture, and the stories of wrong answers.
+//! What a student does in the core course beside answering: acts in the picture, knobs, and the stories of wrong answers.
 use super::{Case, Page, View};
 use anyhow::{Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a wrong answer plays out by keyboard and by ear, on a phone", run: plays_out },
     Case { name: "a student sends the first record and cuts a log in the picture", run: acts },
+    Case { name: "a knob turns by keyboard, stays in place, fits a phone and survives a reload", run: knobs },
+    Case { name: "the first screen takes the visitor's own order", run: takes_own_order },
     Case { name: "the sandbox sends a typed record, which stays text", run: sends_own_record },
+];
+
+/// The knobs of the core course.
+pub(crate) const KNOBS: [&str; 6] = [
+    "#lesson=01-partition&card=slowest",
+    "#lesson=03-leader-dies&card=timeout",
+    "#lesson=04-isr&card=lag-time",
+    "#lesson=15-acks&card=window",
+    "#lesson=09-zombie-leader&card=duration",
+    "#lesson=08-unclean-election&card=minimum",
 ];
 
 const HARM: &str = "document.querySelector('[data-testid=story-harm]')";
@@ -29,16 +41,50 @@ fn plays_out(page: &mut Page) -> Result<()> {
 }
 
 fn acts(page: &mut Page) -> Result<()> {
-    page.open("#lesson=01-partition&card=log")?;
+    page.open("#lesson=01-partition&card=reading")?;
+    page.click("answer-1")?;
     page.wait_until("document.querySelector('[data-testid=act]')")?;
     page.click_over_css(".sc-target[aria-label^='Producer 1']")?;
-    page.wait_until("kraftscope.view().partitions[0].copies[0].log.end > 1")?;
+    page.wait_until("kraftscope.view().partitions[0].copies[0].log.end > 0")?;
     page.open("#lesson=03-leader-dies&card=old-leader")?;
     page.click("answer-2")?;
     page.click_css("[data-testid=act] [data-testid=answer-0]")?;
     page.wait_until("document.querySelector('[data-testid=act] [data-verdict=wrong]')")?;
     page.click_css("[data-testid=act] [data-testid=answer-1]")?;
     page.wait_until("kraftscope.view().partitions[0].copies[0].log.end === 5")
+}
+
+fn knobs(page: &mut Page) -> Result<()> {
+    const SLIDER: &str = "document.querySelector('[data-testid=knob]')";
+    page.look(View::phone())?;
+    for link in KNOBS {
+        page.open(link)?;
+        page.wait_until(SLIDER)?;
+        let place = format!("JSON.stringify({SLIDER}.getBoundingClientRect())");
+        let before =
+            (page.js_text(&place)?, page.text_of("knob-result")?, page.js_text("kraftscope.text()")?);
+        page.run(&format!("{SLIDER}.focus()"), &[])?;
+        let is_last = page.js(&format!("{SLIDER}.value === {SLIDER}.max"))? == true;
+        page.press(&[if is_last { "Home" } else { "End" }])?;
+        page.wait_until(&format!("kraftscope.text() !== {}", serde_json::json!(before.2)))?;
+        let result = page.text_of("knob-result")?;
+        ensure!(result != before.1 && page.js_text(&place)? == before.0, "{link}: {result}");
+        ensure!(page.js_text(&format!("{SLIDER}.ariaValueText"))?.contains(&result), "{link} is silent");
+        page.wait_until("document.querySelector('.knob').getBoundingClientRect().bottom <= innerHeight")?;
+        page.reload()?;
+        page.wait_until(SLIDER)?;
+        ensure!(page.text_of("knob-result")? == result, "{link} forgets its position");
+    }
+    Ok(())
+}
+
+fn takes_own_order(page: &mut Page) -> Result<()> {
+    page.reset()?;
+    page.open("#home")?;
+    page.click("welcome-order")?;
+    page.type_into("own-record-input", "pizza")?;
+    page.press(&["Enter"])?;
+    page.wait_until("[...document.querySelectorAll('.sc-svg text')].some((it) => it.textContent === 'pizza')")
 }
 
 fn sends_own_record(page: &mut Page) -> Result<()> {

@@ -12,7 +12,7 @@ use crate::run::sending;
 use crate::run::session::MAX_BRANCHES;
 use kraftscope_core::beats::{Position, Stretch, Subject};
 use kraftscope_core::history::ScriptRunner;
-use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::scenario::{Line, Scenario};
 use kraftscope_core::sim::Sim;
@@ -91,6 +91,7 @@ impl Model {
             ActMsg::ByRole(fault, roles) => {
                 let past = self.session.past();
                 let cast = roles.cast(&self.session.view());
+                self.leave_election_for(&fault);
                 self.apply(*fault);
                 if self.session.past() != past {
                     self.session.mark_by_role(roles, cast);
@@ -136,6 +137,17 @@ impl Model {
                 Health::Up | Health::Down => Action::Pause(node),
             }),
             ActMsg::Cut => self.cut_selected(),
+        }
+    }
+
+    /// Shows the whole cluster for a fault of brokers or clients, which the election's scene does not draw.
+    fn leave_election_for(&mut self, fault: &ActMsg) {
+        let is_drawn =
+            |action: &Action| action.nodes().iter().any(|node| node.kind() == NodeKind::Controller);
+        if self.subject() == Subject::Quorum
+            && matches!(fault, ActMsg::Do(actions) if !actions.iter().any(is_drawn))
+        {
+            self.show_scene(Subject::Cluster);
         }
     }
 

@@ -4,7 +4,7 @@
 
 use super::activity::{Activity, Intent, Permissions, Profile};
 use super::saved::{SavedActivity, SavedStage};
-use super::{Context, Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
+use super::{Context, Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::run::session::has_actions;
@@ -173,7 +173,8 @@ impl Model {
     }
 
     pub(super) fn show_sandbox(&mut self) -> Vec<Effect> {
-        let is_elsewhere = self.page.take().is_some() || self.welcome || self.is_guided();
+        let was_away = self.page.take().is_some() || !self.welcome && self.is_guided();
+        let is_elsewhere = was_away || self.welcome;
         if self.permissions().abandon_job {
             self.job = None;
         }
@@ -182,15 +183,21 @@ impl Model {
         self.load_stored_run();
         self.return_from_borrowed_run();
         self.forget_welcome();
-        if std::mem::take(&mut self.welcome) {
+        let is_inherited = std::mem::take(&mut self.welcome);
+        if is_inherited {
             self.show_scene(Subject::Cluster);
         }
-        // A run with actions stays at the moment that the user left.
+        if is_inherited && was_away && !self.session.shown_interventions().is_empty() {
+            self.notify(
+                Notice::good("notice.inherited", Vec::new()).with_button("do.healthy", RunMsg::StartOver),
+            );
+        }
+        // A run with actions stays at the moment that the user left, unless it is the first screen's.
         if is_elsewhere
             && !self.is_live()
             && self.job.is_none()
             && !self.player.reduces_motion
-            && self.session.shown_interventions().is_empty()
+            && (is_inherited || self.session.shown_interventions().is_empty())
         {
             self.playback.play();
         }

@@ -20,6 +20,8 @@ pub enum PageMsg {
     Home,
     /// Show the user's own run.
     Sandbox,
+    /// Open the sandbox with the first screen's cluster, even if the user has another run.
+    AcceptInvitation,
     /// Switch the language.
     SetLang(Lang),
     /// Switch the colour theme.
@@ -90,6 +92,10 @@ impl Model {
             PageMsg::Show(page) => return self.show_page(page),
             PageMsg::Home => return self.show_home(),
             PageMsg::Sandbox => return self.show_sandbox(),
+            PageMsg::AcceptInvitation => {
+                self.adopt_run();
+                return self.show_sandbox();
+            }
             PageMsg::ToggleInspect => self.toggle_inspect(),
             PageMsg::Inspect(target) => {
                 self.selected = Some(target);

@@ -3,6 +3,7 @@
 
 use super::{ActMsg, Context, Model};
 use crate::i18n::caption::Caption;
+use crate::i18n::{t, tr};
 use crate::run::reel::Timing;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::view::Health;
@@ -28,7 +29,7 @@ pub struct Playback {
 impl Model {
     /// Does what the red button says. An earlier press gets its result first, because each part of the story needs the one before.
     pub(super) fn follow_suggestion(&mut self) {
-        if !self.session.shown_interventions().is_empty() {
+        if welcome::has_begun(self.session.history()) {
             self.finish_beat();
             for _ in 0..MAX_PART_BEATS {
                 if self.result_of_press().is_none() {
@@ -80,6 +81,21 @@ impl Context {
         Suggestion::after(self.session.history(), &self.session.view())
     }
 
+    /// The line that leads to the sandbox, once the story is over.
+    pub fn invitation(&self) -> Option<String> {
+        let history = self.session.history();
+        welcome::is_over(history, &self.session.view()).then(|| {
+            match welcome::own_order(history, history.event()) {
+                Some(order) => t(
+                    self.lang,
+                    "welcome.invitation.own",
+                    &[("order", self.words(|words| words.record(order)))],
+                ),
+                None => tr(self.lang, "welcome.invitation"),
+            }
+        })
+    }
+
     pub(super) fn result_of_press(&self) -> Option<Caption> {
         self.words(|words| welcome::ending(self.session.history(), &self.session.view(), words))
     }
@@ -118,7 +134,9 @@ impl Context {
 mod tests {
     use super::*;
     use crate::i18n::Lang;
-    use crate::model::Theme;
+    use crate::model::{PageMsg, Theme};
+    use kraftscope_core::id::{NodeId, Offset};
+    use kraftscope_core::time::Span;
     use kraftscope_scenes::Stage;
     use kraftscope_scenes::keyframes::Footage;
     use kraftscope_scenes::welcome::Recording;
@@ -138,7 +156,8 @@ mod tests {
             let model = continued(beats, crash_after, 5000.0);
             assert_eq!(*model.reel.shot().unwrap().beat, footage.beat);
             assert_eq!(model.caption(), Some(stage.caption(&footage.beat)));
-            assert_eq!(model.session.snapshot(model.subject()), *footage.end());
+            let snapshot = model.session.snapshot(model.subject());
+            assert_eq!(snapshot.with_lasting_commits().unwrap_or(snapshot), *footage.end());
         };
         for (before, (footage, failover)) in (1..).zip(recording.beats.iter().zip(&recording.failovers)) {
             check(footage, before, None);
@@ -216,6 +235,52 @@ mod tests {
             }
         }
         assert!(jargon.is_empty(), "{jargon:#?}");
+    }
+
+    #[test]
+    fn the_visitors_order_goes_through_the_three_presses_into_the_running_sandbox() {
+        let mut returning = Model::sample();
+        drop(returning.show_home());
+        for mut model in [continued(2, None, 0.0), returning] {
+            let order = crate::input::menu::sending::own_record(NodeId::producer(1), "pizza", &model);
+            model.send(ActMsg::Do(Vec::from_iter(order)));
+            for _ in 0..2 {
+                let texts = press(&mut model);
+                assert!(
+                    texts.last().unwrap().contains("“pizza”") && model.invitation().is_none(),
+                    "{texts:#?}"
+                );
+            }
+            press(&mut model);
+            assert!(model.invitation().unwrap().contains("“pizza”"));
+            assert!(picture_texts(&model).contains(&"pizza".to_owned()), "the order has scrolled away");
+            model.send(PageMsg::AcceptInvitation);
+            assert!(
+                model.playback.is_playing() && !model.is_guided() && model.text().contains("value pizza")
+            );
+        }
+    }
+
+    #[test]
+    fn the_safe_line_never_moves_back() {
+        let mut lags = 0;
+        for beats in 1..=6 {
+            let mut model = continued(beats, None, 0.0);
+            model.update(ActMsg::FollowSuggestion.into());
+            let mut line = Offset::default();
+            let end = model.session.now() + Span::secs(12);
+            while model.session.now() < end {
+                model.session.step();
+                let snapshot = model.session.snapshot(model.subject());
+                let lasting = snapshot.with_lasting_commits();
+                lags += usize::from(lasting.is_some());
+                let shown =
+                    kraftscope_scenes::high_watermark(&lasting.unwrap_or(snapshot).view.partitions[0]);
+                assert!(shown >= line, "after {beats} beats");
+                line = shown;
+            }
+        }
+        assert!(lags > 0, "no new leader has lagged");
     }
 
     #[test]

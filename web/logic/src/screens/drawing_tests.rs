@@ -102,7 +102,7 @@ fn drawings_are_in_a_plans_link_and_the_remote_presents_them() {
     editor.send(PickerMsg::Link("https://kafka.example/#whiteboard=raft-figure-8".into()));
     editor.send(PickerMsg::Add(Source::Link));
     let mut page = TestPage::open(&editor.model.place().expect("an address").to_string());
-    page.send(PlanEditorMsg::Present(Entry::Step(9)));
+    page.send(PlanEditorMsg::Present(Entry::Step(12)));
     assert_at_drawing(&page.model);
     let reaches_second = (0..100).any(|_| {
         page.send(PresentMsg::Advance(TimeMsg::Forward));

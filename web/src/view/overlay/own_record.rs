@@ -42,6 +42,8 @@ pub(super) fn OwnRecord(props: &OwnRecordProps) -> Html {
             }
         })
     };
+    let is_order = send.store().model().welcome;
+    let title = tr(lang, if is_order { "welcome.order" } else { "own-record.title" });
     let body = html! {
         <>
             <form class="row" {onsubmit}>
@@ -52,5 +54,5 @@ pub(super) fn OwnRecord(props: &OwnRecordProps) -> Html {
             if *is_refused { <p class="note" role="alert">{ tr(lang, "own-record.refused") }</p> }
         </>
     };
-    dialogue(lang, "own-record-dialogue", tr(lang, "own-record.title"), &send, body)
+    dialogue(lang, "own-record-dialogue", title, &send, body)
 }

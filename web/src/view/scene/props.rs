@@ -13,7 +13,7 @@ use kraftscope_core::wire::Api;
 use kraftscope_core::world::words::Names;
 use kraftscope_scenes::controls::Setting;
 use kraftscope_scenes::guess::{Guess, MarkStyle};
-use kraftscope_scenes::{Hit, RecordLabel, Reply, Snapshot};
+use kraftscope_scenes::{Hit, RecordLabel, Reply, Snapshot, welcome};
 use kraftscope_words::Sign;
 use std::borrow::Cow;
 use std::rc::Rc;
@@ -102,6 +102,9 @@ pub(crate) struct SceneProps {
     /// Whether routine and undeliverable messages are left out, because they would distract from a stop or a question.
     #[prop_or_default]
     pub hides_routine: bool,
+    /// Whether the timers of waits are left out, because they could be taken for a knob's own limit.
+    #[prop_or_default]
+    pub hides_countdowns: bool,
     /// The options of a lesson's question that are marked.
     #[prop_or_default]
     pub guesses: Vec<Guess>,
@@ -127,7 +130,8 @@ impl SceneProps {
 
     /// What is drawn of a snapshot.
     pub(super) fn visible<'s>(&self, snapshot: &'s Snapshot) -> Cow<'s, Snapshot> {
-        let mut snapshot = Cow::Borrowed(snapshot);
+        let lasting = if *self.hidden == welcome::HIDDEN { snapshot.with_lasting_commits() } else { None };
+        let mut snapshot = lasting.map_or(Cow::Borrowed(snapshot), Cow::Owned);
         for setting in &self.settings {
             if let Setting::Sending(producer) = setting {
                 snapshot.to_mut().add_send_button(*producer);
@@ -143,6 +147,9 @@ impl SceneProps {
         if self.hides_routine {
             let flights = &mut Rc::make_mut(&mut snapshot.to_mut().view).flights;
             flights.retain(|it| !(it.routine || it.blocked || it.lost || it.api == Api::Disconnect.name()));
+        }
+        if self.hides_countdowns {
+            snapshot.to_mut().countdowns.clear();
         }
         if self.hides_keys {
             let rows = &mut Rc::make_mut(&mut snapshot.to_mut().view).partitions;

@@ -76,6 +76,7 @@ impl Handout {
         let (script, solution) =
             played.split_at(played.partition_point(|it| *it.covers.end() < run.script_beats));
         let beats = script.last().map_or(run.script_beats, |last| last.covers.end() + 1);
+        self.is_figure_current &= step.knob.is_none();
         let is_unchanged = self.is_figure_current && card.keeps_scene() && step.premise().is_empty();
         let figure = match lesson.viewpoint(index) {
             Some(node) => card.viewpoint(node) + &card.figure(beats, false),
@@ -97,7 +98,8 @@ impl Handout {
             let task = html_line(&text.goal);
             self.answers += &format!("<section>{heading}<p>{task}</p>{}</section>", card.captions(solution));
         }
-        self.is_figure_current = beats == run.beats.len() && lesson.viewpoint(index).is_none();
+        self.is_figure_current =
+            beats == run.beats.len() && lesson.viewpoint(index).is_none() && step.knob.is_none();
     }
 }
 

@@ -1,8 +1,9 @@
 //! The result of each of the first screen's three presses, read from its run.
 
 use super::subject;
+use kraftscope_core::beats::typed_value;
 use kraftscope_core::history::{History, Intervention, NoteLog};
-use kraftscope_core::id::NodeKind;
+use kraftscope_core::id::{NodeKind, StepId, Text};
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::Count;
 use kraftscope_core::time::Span;
@@ -61,6 +62,22 @@ pub fn ending(history: &History, view: &ClusterView, words: &Words<'_>) -> Optio
         _ => return None,
     };
     let span = words.span(caption::rounded(end.since(press.time)));
-    let args = [("node", words.node(node)), ("n", count.to_string()), ("span", span)];
-    Some(caption::from_key(words, &format!("welcome.ending.{key}"), &args, &[node]))
+    let order = if key == "election" { None } else { own_order(history, press.event) };
+    let key = format!("welcome.ending.{key}{}", if order.is_some() { ".own" } else { "" });
+    let order = order.map(|order| words.record(order)).unwrap_or_default();
+    let args = [("node", words.node(node)), ("n", count.to_string()), ("span", span), ("order", order)];
+    Some(caption::from_key(words, &key, &args, &[node]))
+}
+
+/// The latest order that the visitor has named, up to this event.
+pub fn own_order(history: &History, until: StepId) -> Option<Text> {
+    let mut past = history.interventions().iter().rev().filter(|done| done.event <= until);
+    past.find_map(|done| typed_value(history, done))
+}
+
+/// Whether a controller has taken over after the third press.
+pub fn is_over(history: &History, view: &ClusterView) -> bool {
+    let is_last = |done: &Intervention| matches!(done.action, Action::Crash(node, _) if node.kind() == NodeKind::Controller);
+    last_press(history).is_some_and(is_last)
+        && view.controllers.iter().any(|it| it.active && it.health == Health::Up)
 }

@@ -6,7 +6,7 @@
 mod ending;
 pub mod narration;
 
-pub use ending::ending;
+pub use ending::{ending, is_over, own_order};
 
 use crate::keyframes::Footage;
 use crate::state::stage::PLAIN;
@@ -54,6 +54,11 @@ pub fn genesis() -> Genesis {
 /// The scene of that partition.
 pub fn subject() -> Subject {
     Subject::Partition(TopicPartition::default())
+}
+
+/// Whether the visitor has pressed the red button, up to the cursor.
+pub fn has_begun(history: &History) -> bool {
+    ending::last_press(history).is_some()
 }
 
 /// What the first screen invites the visitor to do.
@@ -193,5 +198,6 @@ fn find(mut search: Search, history: &History) -> Result<Beat, String> {
 }
 
 fn snapshot(history: &History) -> Snapshot {
-    Snapshot::of(history.sim(), subject())
+    let snapshot = Snapshot::of(history.sim(), subject());
+    snapshot.with_lasting_commits().unwrap_or(snapshot)
 }

@@ -3,6 +3,7 @@
 use super::subject;
 use kraftscope_core::account::{Passage, Turn};
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::node::Command;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, QuorumRole};
 use kraftscope_core::world::action::Action;
@@ -11,7 +12,7 @@ use kraftscope_words::words::Words;
 
 /// Whether the first screen has plain words for an action and for what follows from it.
 pub const fn is_plain(action: Action) -> bool {
-    matches!(action, Action::Crash(..) | Action::Start(_))
+    matches!(action, Action::Crash(..) | Action::Start(_) | Action::Call(_, Command::SendValue { .. }))
 }
 
 /// The caption of a press. The restart of the old controller has none, because the last ending mentions it.
@@ -19,6 +20,9 @@ pub fn press(words: &Words<'_>, action: Action) -> Option<Caption> {
     let (key, node) = match action {
         Action::Crash(node, _) => ("crash", node),
         Action::Start(node) if node.kind() == NodeKind::Broker => ("start", node),
+        Action::Call(_, Command::SendValue { value, .. }) => {
+            return Some(say(words, "order", &[("order", words.record(value))], &[]));
+        }
         _ => return None,
     };
     Some(say(words, key, &[("who", words.node(node)), ("n", 1.to_string())], &[node]))

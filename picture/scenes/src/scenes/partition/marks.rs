@@ -44,7 +44,12 @@ pub(super) fn first_unflushed(
 ) -> Option<Offset> {
     let is_last = copy.in_isr && row.isr.len() == 1 && row.replicas.len() > 1 && copy.health != Health::Down;
     let first = copy.log.flushed.max(copy.log.start);
-    (is_last && shows_isr(scene) && scene.shows(Sign::Elr) && first < copy.log.end).then_some(first)
+    (is_last
+        && shows_isr(scene)
+        && scene.shows(Sign::Elr)
+        && scene.shows(Sign::Segments)
+        && first < copy.log.end)
+        .then_some(first)
 }
 
 /// Writes `committed` and `not committed` on the two sides of the high watermark, below a lane. Returns where the words

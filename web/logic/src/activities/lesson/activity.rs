@@ -38,14 +38,21 @@ impl Activity for LessonState {
             has_goal || model.panels.has_tools
         };
         let explain = if is_solving { Explain::OnRequest } else { Explain::OnClick };
+        // A what-if repeats the lesson's script, which a knob's run is no part of.
+        let has_knob = self.now().knob.is_some();
+        let act = match (acts_freely, has_knob) {
+            (true, _) => Act::Freely,
+            (false, true) => Act::Never(None),
+            (false, false) => Act::AsWhatIf,
+        };
         Permissions {
-            act: if acts_freely { Act::Freely } else { Act::AsWhatIf },
+            act,
             look_ahead: !self.is_concluded(model) || model.panels.has_tools,
             floor: Some(self.start),
             horizon: horizon(self),
             explain: if self.open_question().is_some() { Explain::Never } else { explain },
             // A student gets none that could answer a question or solve a task.
-            what_if: is_presented || (!has_goal && !awaits_answer(model, self)),
+            what_if: !has_knob && (is_presented || (!has_goal && !awaits_answer(model, self))),
             ..Permissions::usual(model)
         }
     }

@@ -24,10 +24,11 @@ impl LessonState {
                 return self.answer(cx, number);
             }
             LessonMsg::Click(number) => self.click(cx, number),
+            LessonMsg::Turn(position) => self.turn_knob(cx, position),
             LessonMsg::Run => self.run_script(cx),
             LessonMsg::Skip if self.open_act().is_some() => self.run_script(cx),
             LessonMsg::Next => self.turn_page(cx, self.distance(takes_all, 1)),
-            LessonMsg::Previous => self.turn_page(cx, self.distance(takes_all, -1)),
+            LessonMsg::Previous => self.turn_back(cx, self.distance(takes_all, -1)),
             LessonMsg::Again => self.turn_page(cx, 0),
             LessonMsg::Card(card) => self.turn_page(cx, card.cast_signed() - self.index.cast_signed()),
             LessonMsg::Retry => self.retry(cx),
@@ -42,6 +43,17 @@ impl LessonState {
         None
     }
 
+    /// Returns to an earlier card. If the student has seen its conclusion, it opens there.
+    fn turn_back(&mut self, cx: &mut Context, by: isize) {
+        let progress = &self.cards[self.index.saturating_add_signed(by)];
+        let is_seen = progress.ran || progress.answer.is_some();
+        self.turn_page(cx, by);
+        if is_seen && !cx.presentation.is_on && self.now().goal.is_none() && !self.now().script.is_empty() {
+            self.run_script(cx);
+            cx.request(Model::skip);
+        }
+    }
+
     /// Moves by this many cards, and replays the run to the start of the new card.
     pub(super) fn turn_page(&mut self, cx: &mut Context, by: isize) {
         let last = self.cards.len().saturating_sub(1);
@@ -50,11 +62,13 @@ impl LessonState {
             && self.script_end == Some(Position::of(cx.session.history()))
             && cx.session.end() == self.ends;
         let onward = by == 1 && straight && self.progress().ran && cx.playback.end().is_none();
+        let leaves_knob = self.now().knob.is_some();
         self.index = self.index.saturating_add_signed(by).min(last);
         // A summary shows the cluster as the student left it, unless it has its own.
         let onward = onward || (by > 0 && self.now().sums_up() && cx.playback.end().is_none());
-        if !(onward && self.now().genesis.is_empty() && self.now().premise().is_empty()) {
-            match self.lesson.opening(self.index) {
+        let has_own_start = !self.now().genesis.is_empty() || !self.now().premise().is_empty();
+        if !onward || has_own_start || leaves_knob || self.now().knob.is_some() {
+            match self.opening() {
                 Ok(history) => {
                     cx.session = Session::of(history);
                     cx.reset_view();
@@ -70,10 +84,11 @@ impl LessonState {
 
     /// Opens the current card, paused. The run is at the card's beginning.
     pub(super) fn begin_card(&mut self, cx: &mut Context) {
-        let Progress { answer, is_waived, solved, .. } = *self.progress();
+        let Progress { answer, is_waived, solved, knob, has_found, .. } = *self.progress();
         // Outside a presentation, a card that starts again asks its unanswered question.
         let is_waived = is_waived && cx.presentation.is_on;
-        *self.progress_mut() = Progress { answer, is_waived, solved, ..Progress::default() };
+        *self.progress_mut() = Progress { answer, is_waived, solved, knob, has_found, ..Progress::default() };
+        self.measure_knob();
         self.payoff_until = None;
         self.met_since = None;
         self.script_end = None;
@@ -91,7 +106,7 @@ impl LessonState {
     }
 
     /// Shows the scene of the current card.
-    fn stage_card(&mut self, cx: &mut Context) {
+    pub(super) fn stage_card(&mut self, cx: &mut Context) {
         let (subject, hidden) =
             self.lesson.scene(self.index, &cx.session.names()).unwrap_or((Subject::Cluster, Vec::new()));
         self.hidden = Rc::new(hidden);

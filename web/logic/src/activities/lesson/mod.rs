@@ -11,6 +11,7 @@ mod card;
 #[cfg(test)]
 mod course_tests;
 mod goal;
+mod knob;
 mod pacing;
 #[cfg(test)]
 mod pacing_tests;
@@ -36,6 +37,7 @@ mod wrong_move_tests;
 
 pub(crate) use activity::CardScript;
 pub use buttons::{Button, Buttons};
+pub use knob::GaugeReading;
 pub(crate) use sequel::Sequel;
 pub use state::{Attempt, LessonState, PartProgress, Progress};
 
@@ -61,6 +63,8 @@ pub enum LessonMsg {
     Answer(usize),
     /// Click this target of the card's act.
     Click(usize),
+    /// Move the card's knob to the position with this index.
+    Turn(usize),
     /// Play the card's script.
     Run,
     /// Skip to the end of the script, or to the result of a task that needs no further action.
@@ -147,6 +151,10 @@ impl ActivityMsg for LessonMsg {
             }
         }
         let record = progress_record(model).or(finished);
+        if story.is_some() {
+            // A written lesson has no record, and the story is about to take its place.
+            drop(model.keep_attempt());
+        }
         let opened = story.map(|story| answer_story::open(model, story, Some(LessonMsg::Run.into())));
         let effects = record.map(Effect::Progress).into_iter().chain(focus).chain(opened.unwrap_or_default());
         effects.chain([Effect::Save]).collect()
@@ -199,7 +207,7 @@ fn read_lesson(model: &mut Model, text: &str) -> Result<(), OpenError> {
 }
 
 pub(crate) fn begin_lesson(model: &mut Model, state: LessonState) {
-    match state.lesson.opening(state.index) {
+    match state.opening() {
         Ok(history) => {
             model.enter(state, Session::of(history));
             Sequel::BeginCard.apply(model);

@@ -165,19 +165,19 @@ fn a_repeated_step_is_shorter_and_has_no_explanation() {
 
 #[test]
 fn an_authors_caption_appears_when_its_timer_has_run() {
-    let mut model = open(Lang::English, "04-isr", 3);
+    let mut model = open(Lang::English, "03-leader-dies", 0);
     model.send(TimeMsg::Forward);
     while model.reel.is_moving() {
         assert!(model.reel.is_caption_pending());
         model.pass(FRAME, || true);
     }
-    assert_eq!(model.reel.shot().map(|shot| shot.beat.kind), Some(Kind::Wait));
+    assert_eq!(model.reel.shot().map(|shot| shot.beat.kind), Some(Kind::Idle));
     assert!(!model.reel.is_caption_pending());
 }
 
 #[test]
 fn after_a_single_step_the_main_button_continues() {
-    let mut model = open(Lang::English, "01-partition", 1);
+    let mut model = open(Lang::English, "01-partition", 2);
     model.send(TimeMsg::Forward);
     watch(&mut model, &mut Vec::new());
     assert_eq!(main_label(&model), "lesson.continue");
@@ -185,12 +185,18 @@ fn after_a_single_step_the_main_button_continues() {
 
 #[test]
 fn the_first_lesson_has_no_caption_with_a_later_word() {
-    let mut model = open(Lang::English, "01-partition", 2);
+    let mut model = open(Lang::English, "01-partition", 3);
     let mut seen = Vec::new();
     model.send(LessonMsg::Answer(0));
     watch_all(&mut model, &mut seen);
     let sentences: Vec<_> = seen.iter().map(|it| it.sentence.as_str()).collect();
-    assert_eq!(sentences, ["orders-1 is ready for records."]);
+    assert_eq!(
+        sentences,
+        [
+            "Producer 1 sends an order to the leader.",
+            "Both followers asked for position 0. The leader answers with tea."
+        ]
+    );
 }
 
 fn attempt(model: &mut Model, line: &str) {
@@ -286,7 +292,7 @@ fn a_wrong_action_is_explained_and_the_goal_can_be_tried_again() {
 
 #[test]
 fn an_action_that_the_goal_does_not_need_is_pointed_out() {
-    let mut model = open(Lang::English, "04-isr", 7);
+    let mut model = open(Lang::English, "08-unclean-election", 6);
     model.send(ActMsg::Line("pause consumer-1".into()));
     watch(&mut model, &mut Vec::new());
     assert_eq!(
@@ -320,20 +326,20 @@ fn closing_the_stuck_consumer_is_not_called_impossible() {
 
 #[test]
 fn a_lesson_with_a_skipped_task_is_not_done_until_the_task_is() {
-    let mut model = open(Lang::English, "04-isr", 7);
+    let mut model = open(Lang::English, "08-unclean-election", 6);
     assert_eq!(main_label(&model), "lesson.skip-task");
     press(&mut model);
     let record = state(&model).record();
     let mut later = Model::sample();
     later.add_record(record);
-    assert_eq!(later.state_of("04-isr"), State::Begun);
-    later.send(LessonMsg::Open("04-isr".into()));
-    assert_eq!((state(&later).index, main_label(&later)), (8, "lesson.to-task"));
+    assert_eq!(later.state_of("08-unclean-election"), State::Begun);
+    later.send(LessonMsg::Open("08-unclean-election".into()));
+    assert_eq!((state(&later).index, main_label(&later)), (7, "lesson.to-task"));
     press(&mut later);
     attempt(&mut later, "start broker-2");
     press(&mut later);
     later.context.add_record(state(&later).record());
-    assert_eq!(later.state_of("04-isr"), State::Done);
+    assert_eq!(later.state_of("08-unclean-election"), State::Done);
 }
 
 #[test]

@@ -45,6 +45,9 @@ impl LessonState {
                     lecture.vote = (lecture.vote != Some(choice)).then_some(choice);
                 }
             }
+            (PresentMsg::Vote(number @ 1..), Some(_)) if self.now().knob.is_some() => {
+                cx.request_effects(move |model| LessonMsg::Turn(usize::from(number) - 1).apply(model));
+            }
             (PresentMsg::Toggle, _) if !cx.presentation.is_on => {
                 self.reopen_question();
                 cx.request_effects(|model| model.begin_lecture());

@@ -62,6 +62,7 @@ impl SavedLesson {
             hidden: _,
             figures: _,
             figures_after: _,
+            knob_results: _,
             syllabus: _,
             ends: _,
             script_end: _,
@@ -169,7 +170,7 @@ pub(crate) fn restore(
     let start = if state.is_acting() {
         state.lesson.history_before(state.index, stored.history())
     } else {
-        state.lesson.opening(state.index)
+        state.opening()
     };
     let is_outdated = !sums_up && start.is_ok_and(|start| !continues(stored.history(), &start));
     begin_lesson(model, state);

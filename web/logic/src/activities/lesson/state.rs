@@ -10,8 +10,8 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::{
-    Block, Card, CardAct, CardContent, Chapter, Figure, Inline, Lesson, LessonError, Moment, Predict,
-    Syllabus, Term,
+    Block, Card, CardAct, CardContent, Chapter, Figure, Inline, KnobResult, Lesson, LessonError, Moment,
+    Predict, Syllabus, Term,
 };
 use kraftscope_words::Sign;
 use serde::{Deserialize, Serialize};
@@ -27,6 +27,12 @@ pub struct Progress {
     pub is_waived: bool,
     /// The latest target of the card's act that was clicked.
     pub clicked: Option<usize>,
+    /// The position to which the card's knob was moved.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub knob: Option<usize>,
+    /// The knob has been at the position to find.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_found: bool,
     /// The script was started.
     pub ran: bool,
     /// The goal was reached.
@@ -114,6 +120,8 @@ pub struct LessonState {
     pub figures: Rc<Vec<Figure>>,
     /// The figures referenced by the text after the script.
     pub figures_after: Rc<Vec<Figure>>,
+    /// The result at each position of the card's knob.
+    pub(super) knob_results: Rc<Vec<KnobResult>>,
     /// The progress of each part of the goal.
     pub parts: Vec<PartProgress>,
     /// What the course has taught by this card.
@@ -159,6 +167,7 @@ impl LessonState {
             hidden: Rc::default(),
             figures: Rc::default(),
             figures_after: Rc::default(),
+            knob_results: Rc::default(),
             parts: Vec::new(),
             syllabus: Rc::default(),
             shown_texts: Rc::default(),
@@ -274,6 +283,7 @@ impl LessonState {
         {
             self.lesson = Rc::new(lesson);
             self.terms = Rc::new(terms);
+            self.measure_knob();
             self.update_syllabus();
         }
     }

@@ -148,7 +148,7 @@ fn the_timer_race_plays_unfolded_and_no_step_after_a_question_is_called_skipped(
 
 #[test]
 fn a_step_can_be_shown_again_by_its_index() {
-    let mut model = open(Lang::English, "04-isr", 3);
+    let mut model = open(Lang::English, "03-leader-dies", 0);
     model.send(TimeMsg::Forward);
     model.complete_step();
     let shown = (model.step_index(), model.position(), sentence(&model));
@@ -161,7 +161,7 @@ fn a_step_can_be_shown_again_by_its_index() {
 
 #[test]
 fn a_card_keeps_its_key_beat_beneath_a_comparison() {
-    let mut model = open(Lang::English, "04-isr", 3);
+    let mut model = open(Lang::English, "03-leader-dies", 0);
     model.send(LessonMsg::Run);
     model.send(LessonMsg::Skip);
     let key = model.key_beat().cloned().expect("a key beat");

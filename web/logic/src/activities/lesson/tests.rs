@@ -37,13 +37,13 @@ fn nothing_is_revealed_before_the_question_is_answered() {
 #[test]
 fn answers_are_stored_and_restored() {
     let mut model = lesson_state("leader-dies");
-    send(&mut model, [LessonMsg::Next, LessonMsg::Next, LessonMsg::Answer(2)]);
+    send(&mut model, [LessonMsg::Next, LessonMsg::Next, LessonMsg::Answer(1)]);
     let record = model.activity.lesson().expect("a lesson is open").record();
     let mut later = Model::opening(Lang::Chinese, Theme::Auto);
     later.coursework.records = vec![record];
     send(&mut later, [LessonMsg::Open("leader-dies".into())]);
     let lesson_state = later.activity.lesson().expect("a lesson is open");
-    assert_eq!((lesson_state.index, lesson_state.progress().answer), (2, Some(2)));
+    assert_eq!((lesson_state.index, lesson_state.progress().answer), (2, Some(1)));
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn a_reload_reopens_the_lesson_at_its_card() {
 fn a_partly_watched_script_keeps_its_beat_after_a_reload() {
     let mut model = lesson_state("leader-dies");
     send(&mut model, [LessonMsg::Next, LessonMsg::Next]);
-    send(&mut model, [LessonMsg::Answer(0)]);
+    send(&mut model, [LessonMsg::Answer(1)]);
     let seen = |model: &Model| {
         let sentence = model.caption().map(|caption| caption.sentence());
         (sentence, step(model), model.playback.end(), model.session.history().digest())

@@ -112,7 +112,7 @@ fn a_heartbeat_of_a_wait_opens_and_its_card_closes_before_the_scene() {
 #[test]
 fn a_lesson_shows_messages_only_without_an_open_question_and_offers_to_lose_them() {
     let mut outcomes = Vec::new();
-    for card in 0..7 {
+    for card in 0..5 {
         let mut model = Model::sample();
         model.send(LessonMsg::OpenAt("01-partition".into(), card));
         while model.session.view().flights.is_empty() && model.session.step() {}

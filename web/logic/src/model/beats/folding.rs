@@ -56,12 +56,16 @@ impl Model {
         }
     }
 
-    /// A lesson, a comparison and an exercise choose their own beats. The first screen continues its keyframes.
+    /// A lesson, a comparison and an exercise choose their own beats. The first screen continues its keyframes,
+    /// unless the visitor has placed an order.
     pub(in crate::model) fn find_key_records(&mut self) {
         let is_scripted = self.is_guided()
             && self.excursion.is_none()
             && !matches!(experiment::scope(self), Some(Scope::Challenge(_) | Scope::Solved));
-        if !self.welcome && !self.is_comparing() && !is_scripted {
+        let has_order =
+            || kraftscope_scenes::welcome::own_order(self.session.history(), self.session.event()).is_some();
+        let is_wanted = if self.welcome { has_order() } else { !is_scripted };
+        if is_wanted && !self.is_comparing() {
             self.session.find_key_records();
         }
     }

@@ -89,3 +89,12 @@ fn each_election_of_a_raft_group_has_its_decisive_beats() {
         ],
     );
 }
+
+#[test]
+fn a_brokers_fault_after_an_election_is_shown_in_the_cluster() {
+    let mut model = cluster("kraft", 3, 1);
+    story(&mut model, "crash-controller");
+    assert_eq!(model.scene_name().as_deref(), Some("quorum"));
+    model.send(faults(&model).iter().find(|item| item.name == "crash-leader").expect("a leader").msg());
+    assert_eq!(model.subject(), kraftscope_core::beats::Subject::Cluster);
+}

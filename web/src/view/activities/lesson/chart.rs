@@ -4,12 +4,12 @@ use crate::activities::compare::scale::{PARTITION_COUNTS, failovers};
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
 use crate::model::Model;
-use crate::platform::dom;
 use crate::platform::frame::Frames;
 use crate::run::variant::bars::GrowingChart;
 use crate::run::variant::mode_title;
 use crate::view::chart::ChartView;
 use crate::widgets::grouped;
+use crate::widgets::slider::{Slider, slider};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::time::Time;
 use kraftscope_core::world::words::Names;
@@ -48,7 +48,7 @@ fn ChartStage(props: &ChartStageProps) -> Html {
     let chart = GrowingChart { chart, periods: Vec::new() };
     html! {
         <section class="stage card-chart" data-testid="stage" aria-label={tr(lang, "stage.label")}>
-            if kind == CardChart::Failover { { slider(lang, &stop) } }
+            if kind == CardChart::Failover { { size_slider(lang, &stop) } }
             <ChartView {chart} time={Time::ZERO} frames={Frames::default()} {is_projected}
                 on={Callback::noop()} clickable={Some(Vec::new())} />
         </section>
@@ -56,24 +56,17 @@ fn ChartStage(props: &ChartStageProps) -> Html {
 }
 
 /// It stops only at recorded sizes, so no figure is interpolated.
-fn slider(lang: Lang, stop: &UseStateHandle<usize>) -> Html {
-    let last = PARTITION_COUNTS.len() - 1;
-    let setter = stop.setter();
-    let oninput = move |event: InputEvent| setter.set(dom::typed(&event).parse().unwrap_or(0).min(last));
-    let onkeydown = |event: KeyboardEvent| {
-        let key = event.key();
-        if key.starts_with("Arrow") || key == "Home" || key == "End" {
-            event.stop_propagation();
-        }
+fn size_slider(lang: Lang, stop: &UseStateHandle<usize>) -> Html {
+    let contents = Slider {
+        id: "partition-slider",
+        name: tr(lang, "compare.scale.partitions").into(),
+        labels: PARTITION_COUNTS.map(grouped).into(),
+        position: **stop,
+        remark: None,
+        description: String::new(),
     };
-    let count = grouped(PARTITION_COUNTS[**stop]);
-    html! {
-        <label class="card-slider">
-            <span>{ tr(lang, "compare.scale.partitions") }{ " " }<b>{ count.clone() }</b></span>
-            <input type="range" data-testid="partition-slider" min="0" max={last.to_string()} value={stop.to_string()} aria-valuetext={count} {oninput} {onkeydown} />
-            <span class="card-ticks" aria-hidden="true">{ for PARTITION_COUNTS.map(|count| html! { <span>{ grouped(count) }</span> }) }</span>
-        </label>
-    }
+    let setter = stop.setter();
+    slider(contents, &Callback::from(move |position| setter.set(position)))
 }
 
 fn designs(lang: Lang) -> Chart {

@@ -2,6 +2,7 @@
 
 pub mod chart;
 mod invitations;
+pub mod knob;
 
 pub(crate) use invitations::story_buttons;
 
@@ -159,7 +160,7 @@ pub fn lesson(props: &LessonProps) -> Html {
         <section class="narration lesson" data-testid="lesson" data-step={lesson_state.index.to_string()} data-done={lesson_state.is_done().to_string()}
             data-has-question={step.predict.is_some().to_string()} aria-label={lesson_state.lesson.title.clone()}>
             <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.index)} aria-hidden="true" />
-            if !is_summary { { for props.controls.map(|state| controls(lang, state, send)) } }
+            if !is_summary && step.knob.is_none() { { for props.controls.map(|state| controls(lang, state, send)) } }
             // A new key scrolls to the top, where the verdict is.
             <div key={if is_concluded { "after" } else { "before" }} class="narration-words" tabindex="0" role="group" aria-label={tr(lang, "lesson.card")}>
                 if is_passage {
@@ -173,6 +174,7 @@ pub fn lesson(props: &LessonProps) -> Html {
                 <div class={classes!("narration-text", step.has_pins().then_some("has-pins"))}>
                     if lesson_state.is_finished() && !is_passage { { finish(props) } }
                     { words }
+                    { for knob::task(lang, lesson_state) }
                     { ending(props, stories, &renderer) }
                     { for optional_cards(props) }
                     if let Some(goal) = open_goal { { target(props, goal, &renderer) } }
@@ -184,6 +186,15 @@ pub fn lesson(props: &LessonProps) -> Html {
             { turn(props) }
         </section>
     }
+}
+
+/// What a task has achieved, shown on the picture for a moment. The card says the same.
+pub(crate) fn success(model: &Model) -> Option<Html> {
+    let state = model.activity.lesson().filter(|state| state.progress().reached)?;
+    let part = state.now().goal.as_ref()?.parts.iter().find(|part| !part.text.is_empty())?;
+    Some(
+        html! { <p class="task-done" aria-hidden="true">{ "✓ " }{ crate::widgets::prose::runs(&part.text) }</p> },
+    )
 }
 
 /// The tag of a built-in lesson's language, if the page has another.

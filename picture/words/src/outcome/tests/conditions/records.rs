@@ -36,6 +36,7 @@ impl Truth<'_> {
             .iter()
             .filter(|copy| (copy.is_true_leader || is_vacant) && !is_broken(copy.broker));
         let records = holders.flat_map(|copy| &copy.log.cells).filter_map(|cell| cell.record);
+        let has_typed = records.clone().any(|record| !record.payload.is_empty());
         let stored: Vec<u32> =
             records.filter(|record| record.producer == PRODUCER).map(|record| record.value).collect();
         let repeats = (stored.len() - BTreeSet::from_iter(&stored).len()) as u64;
@@ -52,6 +53,8 @@ impl Truth<'_> {
         let acks = self.view.producers[0].acks;
         Some(match name {
             "harm.lost" => said.number("n") == lost.len() as u64,
+            "typed.kept" => has_typed,
+            "typed.lost" => !has_typed,
             "single" => {
                 let holders = |record| {
                     self.row()

@@ -177,7 +177,7 @@ fn the_order_of_two_choices_does_not_change_the_result() {
 fn a_numbered_controller_is_the_same_before_and_after_the_quorum_is_changed() {
     let mut compared = 0;
     let mut faults = Vec::new();
-    for mut model in [lecture_at("02-election", Kind::Ballot), lecture_at_card("02-election", "7")] {
+    for mut model in [lecture_at("02-election", Kind::Ballot), lecture_at_card("02-election", "8")] {
         let (setups, mut events): (Vec<_>, Vec<_>) =
             what_if_offers(&model).all.into_iter().partition(|it| it.group() == "setup");
         events.retain(|it| it.nodes.iter().any(|node| node.kind() == NodeKind::Controller));
@@ -198,7 +198,7 @@ fn a_numbered_controller_is_the_same_before_and_after_the_quorum_is_changed() {
 
 #[test]
 fn the_same_controller_leads_a_changed_quorum() {
-    let mut model = lecture_at_card("02-election", "7");
+    let mut model = lecture_at_card("02-election", "4");
     let leader = model.session.history().sim().world().active_controller().expect("a leader");
     let crash = format!("controller {} crashes", leader.number());
     for setup in ["there are 5 controllers", "there are 4 controllers", "there is no pre-vote"] {
@@ -278,7 +278,8 @@ fn every_beat_of_the_plan_offers_what_ifs_that_play_and_return() {
             let before = state(&model);
             let Offers { suggested, all } = what_if_offers(&model);
             let card = model.activity.lesson().expect("a lesson").index + 1;
-            assert!(suggested.len() >= 2, "{name}, card {card}");
+            let has_knob = model.activity.lesson().is_some_and(|lesson| lesson.now().knob.is_some());
+            assert!(suggested.len() >= 2 || has_knob, "{name}, card {card}");
             for assumption in all {
                 let text = label(&model, &assumption);
                 // Suggestions are tried at every moment, and the others once.
@@ -390,7 +391,7 @@ fn a_script_line_changes_the_lessons_own_run() {
 
 #[test]
 fn only_an_unclean_election_replaces_a_lost_isr() {
-    let mut model = lecture("04-isr");
+    let mut model = lecture_at_card("04-isr", "5");
     while model.session.view().partitions[0].isr.len() == 3 {
         press(&mut model);
     }
@@ -418,12 +419,12 @@ fn a_lost_acknowledgement_duplicates_a_record_only_without_idempotence() {
     }
     choose(&mut model, "the reply to the producer is lost");
     let result = outcome(&mut model);
-    assert!(result.starts_with("2 records were stored twice."), "{result}");
+    assert!(result.starts_with("One record was stored twice."), "{result}");
 }
 
 #[test]
 fn writes_continue_when_a_second_controller_fails() {
-    let mut model = lecture_at_card("02-election", "4");
+    let mut model = lecture_at_card("02-election", "3");
     choose(&mut model, "another controller crashes");
     let result = outcome(&mut model);
     assert!(result.starts_with("No controller is active") && result.contains("[Writes: work]"), "{result}");
@@ -431,7 +432,7 @@ fn writes_continue_when_a_second_controller_fails() {
 
 #[test]
 fn the_baseline_of_unclean_election_has_no_unclean_election() {
-    let mut model = lecture_at_card("08-unclean-election", "4");
+    let mut model = lecture_at_card("08-unclean-election", "3");
     choose(&mut model, "unclean election is allowed");
     let Route { choices, plan, run, .. } = &model.activity.what_if().expect("a what-if").route;
     let usual = choices.baseline(plan).expect("a run");
@@ -441,7 +442,7 @@ fn the_baseline_of_unclean_election_has_no_unclean_election() {
 
 #[test]
 fn a_projected_result_with_many_bars_leaves_out_the_isr() {
-    let mut model = lecture_at_card("08-unclean-election", "4");
+    let mut model = lecture_at_card("08-unclean-election", "3");
     choose(&mut model, "unclean election is allowed");
     let report = Rc::clone(&model.activity.what_if().expect("a what-if").comparison(&model).report);
     let titles =

@@ -253,7 +253,7 @@ fn a_split_vote_is_not_offered_with_unequal_logs_or_during_a_handover() {
         what_if_offers(&model).all.iter().any(|it| it.name == "split-vote")
     };
     assert!(is_offered("02-election", "1") && is_offered("02-election", "2"));
-    assert!(!is_offered("02-election", "8"), "controller 3 has a shorter log");
+    assert!(!is_offered("02-election", "6"), "controller 3 has a shorter log");
     assert!(!is_offered("11-zookeeper-to-kraft", "8"), "controller 1 has shut down");
 }
 

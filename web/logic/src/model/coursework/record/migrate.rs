@@ -51,12 +51,13 @@ impl Record {
         if names.count() == 0 { self } else { self.renumber(names) }
     }
 
-    /// Converts progress on the numbered cards to the current ones. A replaced question or task is open again.
+    /// Converts progress on the numbered cards to the current ones. A replaced question is open again.
     fn renumber(&self, names: &CardNames<'_>) -> Record {
         let same = |old: usize| names.find_same(&(old + 1).to_string());
         let cards = 0..self.answers.len();
         let choices = cards.clone().filter_map(|old| same(old).zip(self.answers[old]));
-        let passed = cards.filter(|old| self.has_reached(*old)).filter_map(same);
+        let passed =
+            cards.filter(|old| self.has_reached(*old)).filter_map(|old| names.find(&(old + 1).to_string()));
         Record { done: self.done, ..Record::new(names.count(), names.renumber(self.card), choices, passed) }
     }
 

@@ -115,7 +115,8 @@ impl Record {
             let (label, option) = choice.split_once(':')?;
             Some((names.find_same(label)?, option.parse().ok()?))
         });
-        let passed = passed.filter_map(|label| names.find_same(label));
+        // A solved task stays solved if another replaces it.
+        let passed = passed.filter_map(|label| names.find(label));
         Record { done: fields.next() == Some("done"), ..Record::new(names.count(), card, choices, passed) }
     }
 
@@ -204,7 +205,10 @@ mod tests {
         let mut answers = vec![None; 9];
         answers[1] = Some(2);
         let record = Record { card: 2, answers, skipped: vec![1], reached: vec![7], done: false };
-        assert_eq!(record.write("15-acks"), "15-acks v3 cut-off chose=in-transit:2 passed=settings,task");
+        assert_eq!(
+            record.write("15-acks"),
+            "15-acks v3 cut-off chose=in-transit:2 passed=settings,break-promise"
+        );
         assert_eq!(record.write("own"), "own v2 2 -,2,-,-,-,-,-,-,- skipped=1 reached=7");
         for record in [record.clone(), Record { reached: Vec::new(), done: true, ..record }] {
             for name in ["15-acks", "own"] {
@@ -249,8 +253,8 @@ mod tests {
         let names = CardNames::of("02-election");
         let record = Record::read("02-election 7 0,1,2,0,1,2,0,-,-");
         assert_eq!(record.answers.len(), names.count());
-        assert_eq!(record.answers[..7], [0, 1, 2, 0, 1, 2, 0].map(Some));
-        assert_eq!(names.label(record.card), "task");
-        assert_eq!(Record::read("02-election 6 0,1,2,0,1,2,-,-,-").card, 6);
+        assert_eq!(record.answers[..5], [0, 1, 0, 2, 0].map(Some));
+        assert_eq!(names.label(record.card), "depose");
+        assert_eq!(names.label(Record::read("02-election 6 0,1,2,0,1,2,-,-,-").card), "minority");
     }
 }

@@ -1,0 +1,149 @@
+//! A card's `knob` block: a slider that runs a script again with another value, and shows where that run ends.
+//!
+//! The runs are beside the lesson's own, which the next card continues.
+
+mod parse;
+#[cfg(test)]
+mod tests;
+
+use crate::{Block, Inline, Lesson, Moment};
+use kraftscope_core::history::History;
+
+/// The kind of the block.
+pub(crate) const KEYWORD: &str = "knob";
+/// What a position's value replaces in the script.
+const PLACEHOLDER: char = '$';
+
+/// A slider with a few fixed positions.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Knob {
+    /// What it changes.
+    pub name: Vec<Inline>,
+    /// What the student is asked to find.
+    pub task: Vec<Inline>,
+    /// The figures that are drawn as bars.
+    pub gauges: Vec<Gauge>,
+    /// Its positions, from left to right.
+    pub positions: Vec<KnobPosition>,
+    /// The index of the position at which the card opens.
+    pub start: usize,
+    /// The index of Kafka's default.
+    pub default: Option<usize>,
+    /// The index of the position that solves the task.
+    pub goal: usize,
+    /// The description of its own cluster. Without one, it continues from the previous card.
+    pub cluster: Option<String>,
+    /// Its script.
+    pub lines: Vec<String>,
+    /// How many of the lines run before `{passed}` starts to count.
+    pub premise: usize,
+}
+
+/// A figure that changes with the position.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Gauge {
+    /// Its name.
+    pub label: String,
+    /// Its placeholder, without the braces.
+    pub figure: String,
+}
+
+/// One position of a [`Knob`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct KnobPosition {
+    /// The value in the script.
+    pub value: String,
+    /// The text below the slider.
+    pub label: String,
+    /// What has happened at the end of its run.
+    pub result: Vec<Inline>,
+    /// The condition that verifies the result.
+    pub condition: String,
+}
+
+/// What the run of one position shows.
+#[derive(Clone, Debug, PartialEq)]
+pub struct KnobResult {
+    /// The position's result, with its placeholders filled in.
+    pub text: Vec<Inline>,
+    /// The value of each gauge, as text and as a number.
+    pub readings: Vec<(String, f64)>,
+}
+
+impl Knob {
+    /// The whole run of a position as scenario text.
+    pub(crate) fn scenario(&self, lesson: &Lesson, card: usize, position: usize) -> Vec<String> {
+        let setup = match &self.cluster {
+            Some(cluster) => cluster.lines().map(str::to_owned).collect(),
+            None => lesson.scenario_before(card),
+        };
+        self.with_value(&[setup, self.lines.clone()].concat(), position)
+    }
+
+    fn with_value(&self, lines: &[String], position: usize) -> Vec<String> {
+        lines.iter().map(|line| line.replace(PLACEHOLDER, &self.positions[position].value)).collect()
+    }
+
+    /// Runs the script of the position with this index. The knob is on `card`, and the error identifies the line.
+    pub fn run(
+        &self,
+        lesson: &Lesson,
+        card: usize,
+        position: usize,
+    ) -> Result<(History, KnobResult), String> {
+        let KnobPosition { value, result, .. } = &self.positions[position];
+        let mut history = match &self.cluster {
+            Some(cluster) => {
+                History::from_text(&cluster.replace(PLACEHOLDER, value)).map_err(|error| error.to_string())?
+            }
+            None => lesson.history(card)?,
+        };
+        let lines = self.with_value(&self.lines, position);
+        let (premise, timed) = lines.split_at(self.premise);
+        Lesson::play(&mut history, premise)?;
+        let began = history.now();
+        Lesson::play(&mut history, timed)?;
+        let moment = Moment::of(&history, began);
+        let figures = moment.figures(&[Block::Paragraph(result.clone())])?;
+        let reading = |gauge: &Gauge| Ok((moment.figure(&gauge.figure)?, moment.amount(&gauge.figure)?));
+        let readings = self.gauges.iter().map(reading).collect::<Result<_, String>>()?;
+        let text = result.iter().map(|run| run.filled(&figures)).collect();
+        Ok((history, KnobResult { text, readings }))
+    }
+
+    /// Checks that every position runs, and that its condition holds.
+    pub(crate) fn check(&self, lesson: &Lesson, card: usize) -> Vec<String> {
+        let problem = |(index, KnobPosition { label, condition, .. }): (usize, &KnobPosition)| {
+            let problem = match self.run(lesson, card, index) {
+                Ok((history, _)) if Moment::of(&history, history.now()).holds(condition) => return None,
+                Ok(_) => format!("'{condition}' does not hold at the end of the run"),
+                Err(error) => error,
+            };
+            Some(format!("the knob at '{label}': {problem}"))
+        };
+        self.positions.iter().enumerate().filter_map(problem).collect()
+    }
+
+    /// For a reader who cannot turn it: one line for each position, after a line that names the knob.
+    pub(crate) fn as_text(&self, lesson: &Lesson, card: usize) -> Result<Vec<Block>, String> {
+        let mut items = Vec::new();
+        for (index, position) in self.positions.iter().enumerate() {
+            let (_, KnobResult { text, readings }) = self.run(lesson, card, index)?;
+            let gauges =
+                self.gauges.iter().zip(readings).map(|(it, (value, _))| format!("{} {value}", it.label));
+            let figures = Vec::from_iter(gauges).join(" · ");
+            let mut item = vec![Inline::Strong(position.label.clone()), Inline::Text(" ".to_owned())];
+            item.extend(text);
+            item.extend((!figures.is_empty()).then(|| Inline::Text(format!(" ({figures})"))));
+            items.push(item);
+        }
+        Ok(vec![Block::Paragraph(self.name.clone()), Block::List(items)])
+    }
+
+    /// Its prose.
+    pub(crate) fn runs(&self) -> impl Iterator<Item = Inline> {
+        let results = self.positions.iter().flat_map(|position| &position.result);
+        let labels = self.gauges.iter().map(|gauge| Inline::Text(gauge.label.clone()));
+        self.name.iter().chain(&self.task).chain(results).cloned().chain(labels)
+    }
+}

@@ -1,0 +1,62 @@
+//! A card's knob: its result, its slider and its gauges below the picture, and its task on the card.
+
+use crate::activities::lesson::{GaugeReading, LessonMsg, LessonState};
+use crate::i18n::{Lang, tr};
+use crate::model::Model;
+use crate::view::props::Dispatcher;
+use crate::widgets::prose::runs;
+use crate::widgets::slider::{Slider, slider};
+use kraftscope_tutorials::Inline;
+use yew::prelude::*;
+
+/// The stage, above the knob of the open card if it has one.
+pub(crate) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
+    let Some(panel) = model.activity.lesson().and_then(|state| panel(model.lang, state, send)) else {
+        return stage;
+    };
+    html! { <div class="knob-frame">{ stage }{ panel }</div> }
+}
+
+fn panel(lang: Lang, state: &LessonState, send: &Dispatcher) -> Option<Html> {
+    let knob = state.now().knob.as_ref()?;
+    let position = state.knob_position()?;
+    let result = &state.knob_result()?.text;
+    let gauges = state.gauges();
+    let figures = gauges.iter().map(|gauge| format!(" {} {}.", gauge.label, gauge.text));
+    let contents = Slider {
+        id: "knob",
+        name: runs(&knob.name),
+        labels: knob.positions.iter().map(|it| it.label.clone()).collect(),
+        position,
+        remark: knob.default.map(|index| (index, tr(lang, "lesson.knob.default"))),
+        description: result.iter().map(|run| Inline::text(run).to_owned()).chain(figures).collect(),
+    };
+    let send = send.clone();
+    let on_move = Callback::from(move |position| send.now(LessonMsg::Turn(position)));
+    Some(html! {
+        <section class="knob" data-found={(position == knob.goal).to_string()} aria-label={tr(lang, "lesson.knob")}>
+            <p class="knob-result" data-testid="knob-result">{ runs(result) }</p>
+            { slider(contents, &on_move) }
+            <div class="knob-gauges">{ for gauges.into_iter().map(gauge) }</div>
+        </section>
+    })
+}
+
+fn gauge(GaugeReading { label, text, share }: GaugeReading) -> Html {
+    html! {
+        <p class="knob-gauge" style={format!("--share:{share:.3}")}>
+            <span>{ label }</span>{ " " }<b data-testid="knob-reading">{ text }</b>
+        </p>
+    }
+}
+
+/// What the student is asked to find.
+pub(super) fn task(lang: Lang, state: &LessonState) -> Option<Html> {
+    let knob = state.now().knob.as_ref()?;
+    let is_found = state.progress().has_found;
+    Some(html! {
+        <div class="goal" data-testid="knob-task" data-reached={is_found.to_string()}>
+            <p><b>{ tr(lang, if is_found { "lesson.knob.found" } else { "lesson.knob.find" }) }</b>{ " " }{ runs(&knob.task) }</p>
+        </div>
+    })
+}
