@@ -70,12 +70,15 @@ fn sets(page: &mut Page) -> Result<()> {
 
 /// Picks the first option of every question, and reaches the goal.
 fn take_lesson(page: &mut Page) -> Result<()> {
+    const SOLUTION: &str =
+        "kraftscope.act('cut broker-1 broker-2'); kraftscope.act('send producer-1 orders-0 - 1');
+        kraftscope.until('isr orders-0 lacks broker-2')";
     while !page.sees("lesson-homework")? {
         let controls = page.js_number(scenes::CONTROLS)?;
         ensure!(controls <= 10.0 && !page.sees("solve")?, "{controls} controls, or a solution");
         let seen = page.js(&format!("[{}, {}]", lessons::STATE, lessons::NEXT))?;
         let press = match seen[1]["button"].as_str().context("no button leads on")? {
-            "solve" => "kraftscope.act('start broker-3'); kraftscope.until('acked >= 8')".to_owned(),
+            "solve" => SOLUTION.to_owned(),
             button => format!("document.querySelector('[data-testid={button}]')?.click()"),
         };
         page.run(&press, &[])?;

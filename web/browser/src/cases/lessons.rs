@@ -257,7 +257,7 @@ fn keeps_the_size(page: &mut Page) -> Result<()> {
         "document.querySelector('[data-testid=viewpoint-title]')?.innerText.includes('After your answer')",
     )?;
     let height = page.js(HEIGHT)?;
-    page.click("answer-0")?;
+    page.click("answer-1")?;
     page.wait_until("document.querySelector('.viewpoint[data-shown=true]')")?;
     ensure!(page.js(HEIGHT)? == height, "the picture has another size while it plays");
     page.click("lesson-skip")?;

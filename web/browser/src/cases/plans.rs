@@ -82,7 +82,7 @@ fn teaches(page: &mut Page) -> Result<()> {
     seen.retain(|shown| !shown.is_empty() && shown != "title");
     seen.dedup();
     let cards = |first: u8, last: u8| (first..=last).map(|card| format!("own:{card} ")).collect::<String>();
-    let steps = [cards(1, 2), cards(3, 14), cards(15, 15)].join("question ");
+    let steps = [cards(1, 2), cards(3, 16), cards(17, 17)].join("question ");
     let planned = format!("question {steps}question summary homework");
     let seen = seen.join(" ");
     ensure!(seen == planned, "the class saw: {seen}");
@@ -149,7 +149,7 @@ fn edits(page: &mut Page) -> Result<()> {
 fn continues(page: &mut Page) -> Result<()> {
     open_plan(page, "elections")?;
     present_from(page, "votes")?;
-    shows(page, "02-election:8")?;
+    shows(page, "02-election:6")?;
     page.press(&["n"])?;
     notes_have(page, "Compare the lengths")?;
     notes_have(page, "On schedule")?;
@@ -165,7 +165,7 @@ fn continues(page: &mut Page) -> Result<()> {
     appears(page, "strip")?;
     page.reload()?;
     appears(page, "strip")?;
-    shows(page, "02-election:8")?;
+    shows(page, "02-election:6")?;
     page.press(&["PageUp"])?;
     shows(page, "question")
 }

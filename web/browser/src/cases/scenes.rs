@@ -49,7 +49,7 @@ fn laptop() -> View {
 
 fn greets(page: &mut Page) -> Result<()> {
     first_visit(page, laptop())?;
-    page.wait_until(&format!("{SCENE} === 'partition orders-0' && kraftscope.at().beat"))?;
+    page.wait_until(&format!("{SCENE} === 'partition orders-0' && kraftscope.at().time > 0"))?;
     page.observe(
         "/silent for [\\d.]+ s.*limit 9 s/.test(document.querySelector('.sc-svg')?.textContent)",
         || page.click("welcome-act"),

@@ -49,7 +49,7 @@ pub(super) fn show(page: &Page, screen: &str) -> Result<()> {
             ("dispatchEvent(new KeyboardEvent('keydown', { key: 'v' }))".to_owned(), ".cmp-chart svg")
         }
         "question" => (go("lesson=03-leader-dies&card=5"), ".answer"),
-        "playing" => (click(".answer"), ".lesson .caption"),
+        "playing" => (click("[data-testid=answer-0]"), ".lesson .caption"),
         "task" => (go("lesson=03-leader-dies&card=8"), ".goal"),
         "lesson-pane" => (go("lesson=12-why-not-raft-per-partition&card=idle-raft"), ".cmp-pair"),
         _ => (go("challenge=02-another-leader"), ".challenge"),

@@ -184,6 +184,7 @@ impl Model {
         if self.refuses(refusal) {
             return;
         }
+        self.prepare_flow();
         let line = self.action_sentence(self.player.time(), actions);
         let before = self.session.history().sim().clone();
         let position = self.position();

@@ -94,7 +94,9 @@ impl Model {
             PageMsg::Sandbox => return self.show_sandbox(),
             PageMsg::AcceptInvitation => {
                 self.adopt_run();
-                return self.show_sandbox();
+                let effects = self.show_sandbox();
+                self.notify(Notice::good("notice.invited", Vec::new()));
+                return effects;
             }
             PageMsg::ToggleInspect => self.toggle_inspect(),
             PageMsg::Inspect(target) => {

@@ -73,6 +73,21 @@ impl Model {
         self.session.arrive();
         if playback.is_playing { self.playback.play() } else { self.playback.interrupt() }
     }
+
+    /// Starts the old controller after the last ending, so that the visitor inherits a healthy cluster.
+    pub(super) fn restart_controller(&mut self) {
+        let time = self.position().time;
+        let down =
+            self.session.view().controllers.iter().find(|it| it.health == Health::Down).map(|it| it.id);
+        if let Some(controller) = down
+            && self.session.event() == self.session.end()
+            && self.result_of_press().is_some()
+            && self.session.act(time, &[Action::Start(controller)]).is_ok()
+        {
+            self.session.join_last_actions();
+            self.find_key_records();
+        }
+    }
 }
 
 impl Context {
@@ -114,19 +129,6 @@ impl Context {
             return None;
         }
         self.result_of_press()
-    }
-
-    /// Starts the old controller after the last ending, so that the visitor inherits a healthy cluster.
-    pub(super) fn restart_controller(&mut self) {
-        let down =
-            self.session.view().controllers.iter().find(|it| it.health == Health::Down).map(|it| it.id);
-        if let Some(controller) = down
-            && self.session.event() == self.session.end()
-            && self.result_of_press().is_some()
-            && self.stage.session.act(self.position().time, &[Action::Start(controller)]).is_ok()
-        {
-            self.session.join_last_actions();
-        }
     }
 }
 

@@ -100,17 +100,28 @@ impl Model {
         })
     }
 
+    /// Starts continuous playback before its first frame, so that an action at this moment gets its caption.
+    pub(super) fn prepare_flow(&mut self) {
+        if self.flows() {
+            self.flow = Some(self.take_flow());
+        }
+    }
+
+    /// The state of continuous playback, or a new one if it cannot continue at the cursor.
+    fn take_flow(&mut self) -> Box<Flow> {
+        let position = self.position();
+        let room = if self.welcome { 1 } else { CAPTION_ROOM };
+        let known = self.flow.take().filter(|flow| flow.continues_at(position));
+        known.unwrap_or_else(|| Box::new(Flow::new(&self.session, self.subject(), position, room)))
+    }
+
     /// Advances by `wall` milliseconds. Returns whether the page must be redrawn.
     pub(super) fn pass_flow(&mut self, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
         let wall = Reel::scaled(wall, 1.0);
         let hurry = self.hurry();
-        let position = self.position();
         self.context.stage.reel.clear(&mut self.context.stage.playback);
-        let known = self.flow.take().filter(|flow| flow.continues_at(position));
-        let mut has_news = known.is_none();
-        let room = if self.welcome { 1 } else { CAPTION_ROOM };
-        let mut flow =
-            known.unwrap_or_else(|| Box::new(Flow::new(&self.session, self.subject(), position, room)));
+        let mut has_news = self.running_flow().is_none();
+        let mut flow = self.take_flow();
         let limit = flow.look_ahead(&self.session, self.subject(), go_on);
         let is_unsettled = experiment::awaits_result(self);
         if !self.is_pointing_at_message && !experiment::has_menu(self) {
@@ -183,10 +194,12 @@ impl Model {
         flow.untold_ms = 0.0;
         let mut entries = Vec::new();
         let actions = self.session.shown_interventions().iter();
-        // A record is motion, not a sentence.
-        let actions = Vec::from_iter(actions.filter(|done| {
-            since.event < done.event && done.event <= now.event && !sending::is_send(done.action)
-        }));
+        // A record is motion, not a sentence, except for the visitor's own order.
+        let is_told = |action| self.has_plain_words() || !sending::is_send(action);
+        let actions = Vec::from_iter(
+            actions
+                .filter(|done| since.event < done.event && done.event <= now.event && is_told(done.action)),
+        );
         // What was news before another fault would contradict the picture.
         if actions.iter().any(|done| done.action.is_fault()) {
             flow.ticker.clear();

@@ -9,15 +9,17 @@ use crate::widgets::slider::{Slider, slider};
 use kraftscope_tutorials::Inline;
 use yew::prelude::*;
 
-/// The stage, above the knob of the open card if it has one.
+/// The stage, above the knob of the open card if it has one. In Present mode, the knob is in the strip.
 pub(crate) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
-    let Some(panel) = model.activity.lesson().and_then(|state| panel(model.lang, state, send)) else {
+    let state = model.activity.lesson().filter(|_| !model.presentation.is_on);
+    let Some(panel) = state.and_then(|state| panel(model.lang, state, send)) else {
         return stage;
     };
     html! { <div class="knob-frame">{ stage }{ panel }</div> }
 }
 
-fn panel(lang: Lang, state: &LessonState, send: &Dispatcher) -> Option<Html> {
+/// The knob of the open card, if it has one.
+pub(crate) fn panel(lang: Lang, state: &LessonState, send: &Dispatcher) -> Option<Html> {
     let knob = state.now().knob.as_ref()?;
     let position = state.knob_position()?;
     let result = &state.knob_result()?.text;

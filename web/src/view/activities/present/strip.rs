@@ -14,6 +14,7 @@ use crate::model::{Notice, PresentMsg, TimeMsg};
 use crate::screens::AppMsg;
 use crate::screens::audience::AudienceMsg;
 use crate::view::activities::challenge::ChallengeView;
+use crate::view::activities::lesson::knob;
 use crate::view::activities::what_if::list_button;
 use crate::view::moment::{Narration, earlier, notice_bar, progress};
 use crate::view::props::Dispatcher;
@@ -167,6 +168,9 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
         _ => tagged("p", "strip-headline", "strip-headline", card.title.clone().into()),
     };
     let opening = text(&card.before, &lesson_state.figures);
+    if let Some(knob) = knob::panel(lang, lesson_state, send) {
+        return html! { <>{ opening }{ knob }</> };
+    }
     let conclusion = text(&card.after, &lesson_state.figures_after);
     let key_caption = if card.beats.is_empty() { None } else { narration.caption.as_ref() };
     let key_line = html! {
