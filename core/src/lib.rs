@@ -49,7 +49,7 @@
 //! This crate is a facade over `kraftscope-protocol` (Kafka's logic), `kraftscope-simulator` (the environment that it
 //! runs in) and `kraftscope-cases` (test drivers for individual components). Only the names on this page and in
 //! `docs/library.md` are stable. The others serve the page and the command, and can change in any
-//! release. `docs/reading-the-code.md` is a tour of the implementation.
+//! release. `core/TOUR.md` is a tour of the implementation.
 
 #![no_std]
 #![warn(missing_docs)]

@@ -1,20 +1,16 @@
-//! Generates `docs/command-line.md` from the `--help` output of every command.
+//! Generates `cli/HELP.md` from the `--help` output of every command, and checks that the manual lists each command.
 //!
 //! `UPDATE_EXPECT=1 cargo test -p kraftscope-cli --test all reference::` rewrites the page.
 
 use expect_test::expect_file;
 
 const INTRODUCTION: &str = "\
-# Command line
+# Help of the `kraftscope` command
 
 <!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-cli --test all reference:: -->
 
-This page contains the `--help` output of every command. The exit status is 0 on success and 1 on an error or a failed
-check; only [`lab`](#lab) also uses 2. Scenario files are described in [Scenario language](scenario-language.md).
-
-A command that works for more than 3 seconds reports its progress on standard error, even if that is redirected:
-`[6 s] grading answers: 75 of 2000 done`. Reports slow down to one a minute in a long run. Set `KRAFTSCOPE_PROGRESS` to
-another number of seconds, or to `off`.
+This page contains the `--help` output of every command. Its commands and flags are [stable](../docs/stability.md).
+For an overview, see [Command line](../docs/command-line.md).
 
 ";
 
@@ -64,9 +60,19 @@ fn section(path: &[&str]) -> String {
 }
 
 #[test]
-fn the_command_line_page_is_up_to_date() {
+fn the_copy_of_the_help_is_up_to_date() {
     let sections = section(&[]);
     assert!(sections.contains("\n### measure known\n"), "the list of subcommands was not recognized");
-    let page = expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/command-line.md")];
+    let page = expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/HELP.md")];
     page.assert_eq(&format!("{INTRODUCTION}{sections}"));
+}
+
+#[test]
+fn the_manual_has_a_row_for_every_command() {
+    let page = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/command-line.md"));
+    let page = page.expect("docs/command-line.md exists");
+    let usage = help(&[]);
+    let missing: Vec<&str> =
+        subcommands(&usage).filter(|name| !page.contains(&format!("\n| `{name}` |"))).collect();
+    assert!(missing.is_empty(), "docs/command-line.md has no row for {missing:?}");
 }

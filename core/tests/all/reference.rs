@@ -1,6 +1,7 @@
-//! Checks `docs/scenario-language.md` against the parser, and generates the tables of `docs/settings.md`.
+//! Checks `docs/scenario-language.md` against the parser, and generates the tables of `docs/settings.md` and
+//! `core/protocol/SWITCHES.md`.
 //!
-//! `UPDATE_EXPECT=1 cargo test -p kraftscope-core --test all reference::` rewrites the tables of settings.
+//! `UPDATE_EXPECT=1 cargo test -p kraftscope-core --test all reference::` rewrites those tables.
 
 use expect_test::expect_file;
 use kraftscope_core::config::{IsolationLevel, Kind, Setting, Settings, Strategy, find, settings};
@@ -20,6 +21,7 @@ use std::path::{Path, PathBuf};
 
 const LANGUAGE: &str = "../docs/scenario-language.md";
 const SETTINGS: &str = "../docs/settings.md";
+const SWITCH_LIST: &str = "protocol/SWITCHES.md";
 
 fn path(relative: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(relative)
@@ -164,7 +166,7 @@ fn unit(setting: &Setting) -> &'static str {
 /// Descriptions are maintained in the last column of the page and carried over when a table is regenerated.
 fn description<'a>(page: &'a str, name: &str) -> &'a str {
     let row = rows(page).find(|cells| cells[0] == format!("`{name}`"));
-    let row = row.unwrap_or_else(|| panic!("add a row \"| `{name}` | Its meaning. |\" to {SETTINGS}"));
+    let row = row.unwrap_or_else(|| panic!("add a row \"| `{name}` | Its meaning. |\" to its table"));
     row[row.len() - 1]
 }
 
@@ -204,10 +206,10 @@ fn switches_table(page: &str) -> String {
     table
 }
 
-/// Replaces each paragraph that starts with `<!-- generated: NAME -->` and keeps all others.
-#[test]
-fn the_settings_page_is_up_to_date() {
-    let page = read(SETTINGS);
+/// Replaces each paragraph that starts with `<!-- generated: NAME -->` and keeps all others. The file must have a
+/// paragraph for each of `tables`.
+fn assert_up_to_date(file: &str, tables: impl IntoIterator<Item = String>) {
+    let page = read(file);
     let regenerate = |paragraph: &str| {
         let marker = paragraph.strip_prefix("<!-- generated: ").and_then(|rest| rest.split_once(" -->"));
         let Some((name, _)) = marker else { return paragraph.to_string() };
@@ -220,9 +222,19 @@ fn the_settings_page_is_up_to_date() {
         format!("<!-- generated: {name} -->\n{content}")
     };
     let wanted = page.trim_end().split("\n\n").map(regenerate).collect::<Vec<_>>().join("\n\n") + "\n";
-    let markers = settings().iter().map(|setting| format!("{:?}", setting.group));
-    for name in markers.chain(["releases", "topic configs", "switches"].map(String::from)) {
-        assert!(wanted.contains(&format!("<!-- generated: {name} -->")), "{SETTINGS} has no table {name}");
+    for name in tables {
+        assert!(wanted.contains(&format!("<!-- generated: {name} -->")), "{file} has no table {name}");
     }
-    expect_file![path(SETTINGS)].assert_eq(&wanted);
+    expect_file![path(file)].assert_eq(&wanted);
+}
+
+#[test]
+fn the_settings_page_is_up_to_date() {
+    let groups = settings().iter().map(|setting| format!("{:?}", setting.group));
+    assert_up_to_date(SETTINGS, groups.chain(["releases", "topic configs"].map(String::from)));
+}
+
+#[test]
+fn the_list_of_switches_is_up_to_date() {
+    assert_up_to_date(SWITCH_LIST, [String::from("switches")]);
 }

@@ -1,4 +1,4 @@
-//! Checks that `docs/reading-the-code.md` names functions that exist.
+//! Checks that `core/TOUR.md` names functions that exist.
 
 use std::fs;
 use std::path::Path;
@@ -24,13 +24,13 @@ fn a_function_belongs_to_the_last_link_in_its_line() {
 
 #[test]
 fn each_function_of_the_tour_is_in_the_linked_file() {
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
-    let tour = fs::read_to_string(docs.join("reading-the-code.md")).unwrap();
+    let core = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let tour = fs::read_to_string(core.join("TOUR.md")).unwrap();
     let functions = named_functions(&tour);
-    assert!(functions.contains(&("../core/protocol/src/kraft/vote.rs", "decide_vote")));
+    assert!(functions.contains(&("protocol/src/kraft/vote.rs", "decide_vote")));
     for (file, name) in functions {
-        let source = fs::read_to_string(docs.join(file)).unwrap();
+        let source = fs::read_to_string(core.join(file)).unwrap();
         let is_defined = source.contains(&format!("fn {name}(")) || source.contains(&format!("fn {name}<"));
-        assert!(is_defined, "{file} has no function `{name}`: update docs/reading-the-code.md");
+        assert!(is_defined, "{file} has no function `{name}`: update core/TOUR.md");
     }
 }

@@ -1,4 +1,4 @@
-//! An incident's file: Markdown with fenced blocks. docs/reference/content.md describes the format.
+//! An incident's file: Markdown with fenced blocks. tutorials/README.md describes the format.
 
 use crate::damage::Harm;
 use crate::metrics::Metric;

@@ -1,4 +1,4 @@
-//! A lab's definition, `lab.txt`. docs/reference/content.md describes the format.
+//! A lab's definition, `lab.txt`. tutorials/README.md describes the format.
 
 use crate::catalog::missing;
 use kraftscope_core::rule::{Point, Rule, Scalar, Type, Value};

@@ -1,6 +1,6 @@
 //! Teaching plans: a whole class as timed steps, with speaker notes, questions for the room and homework.
 //!
-//! A built-in plan is `plans/NAME/{en,zh}.md`; `docs/reference/content.md` has the format. A lecturer's changes are
+//! A built-in plan is `plans/NAME/{en,zh}.md`; `tutorials/README.md` has the format. A lecturer's changes are
 //! [`Edits`], which name a built-in plan and its steps, so an edited plan has a short link that opens in any language.
 
 mod addition;

@@ -2,7 +2,7 @@
 //!
 //! The [`Oracle`] is a JVM that generates random inputs, in the language of case files, together with Kafka's output.
 //! A [`Comparison`] repeats them in the simulator, and [`shrink()`] reduces a [`Difference`] to a short case. See
-//! `docs/lockstep.md`.
+//! `validation/lockstep/README.md`.
 
 mod comparison;
 mod coverage;

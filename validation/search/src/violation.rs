@@ -1,6 +1,6 @@
 //! Invariant violations, and the reasons they may be excused.
 //!
-//! The anomalies that Kafka has too are not violations; `docs/invariants.md` lists them.
+//! The anomalies that Kafka has too are not violations; `validation/search/CATALOGUE.md` lists them.
 
 use crate::converge::UnmetGoal;
 use crate::history::Broken;

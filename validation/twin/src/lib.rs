@@ -1,7 +1,7 @@
 //! The twin plays a scenario on a real Apache Kafka cluster and compares the result with the simulator's.
 //!
 //! A [`Script`] is a scenario that has been checked against what Kafka can play. [`record`] plays it on a new cluster,
-//! and [`compare`] searches for a run of the simulator that matches the [`Recording`]. See `docs/twin.md`.
+//! and [`compare`] searches for a run of the simulator that matches the [`Recording`]. See `validation/twin/README.md`.
 
 mod case;
 mod compare;

@@ -11,7 +11,7 @@ use std::process::ExitCode;
 /// Plays scenarios on a real Apache Kafka cluster on loopback, and prints how the simulator differs
 ///
 /// The exit status is 0 if both agree, 1 if they differ, and 2 if something could not be played. A random script
-/// that shows only a known difference does not fail. See docs/twin.md.
+/// that shows only a known difference does not fail. See validation/twin/README.md.
 #[derive(Debug, Parser)]
 #[command(bin_name = "cargo xtask twin")]
 struct Options {
@@ -163,7 +163,7 @@ impl Options {
             std::fs::write(&file, metadata).with_context(|| format!("cannot write {}", file.display()))?;
         }
         if let Some(known) = known {
-            println!("{name} shows a known difference: {known}. See docs/twin.md.\n");
+            println!("{name} shows a known difference: {known}. See validation/twin/README.md.\n");
             return Ok(ScenarioResult::KnownDifference);
         }
         Ok(if comparison.agrees() { best } else { ScenarioResult::Differs })

@@ -26,7 +26,7 @@ const MIN_SHARE_OF_BEST: f32 = 0.3;
 const MIN_HITS: usize = 3;
 /// A result is close if it has this share of the query's terms, each weighted by its highest score.
 const MIN_CLOSE_COVERAGE: f32 = 0.33;
-/// A result clearly wins if it is this many times as strong as every later one. See `docs/reference/search.md`.
+/// A result clearly wins if it is this many times as strong as every later one. See `web/ranking/README.md`.
 const CLEAR_LEAD: f32 = 2.5;
 /// The weight of a term that no document has. It counts as a rare term.
 const UNKNOWN_TERM_SCORE: f32 = 5.0;

@@ -3,7 +3,7 @@ package org.apache.kafka.raft;
 import java.util.*;
 import org.apache.kafka.common.Node;
 
-/** Kafka's RequestManager with the allowances `pause`, `reconnect` and `bootstrap` of docs/lockstep.md. */
+/** Kafka's RequestManager with the allowances `pause`, `reconnect` and `bootstrap` of validation/lockstep/README.md. */
 final class Connections extends RequestManager {
     private static final Set<String> NO_PROGRESS =
         Set.of("FENCED_LEADER_EPOCH", "NOT_LEADER_OR_FOLLOWER", "UNKNOWN_LEADER_EPOCH", "INVALID_VOTER_KEY");

@@ -1,4 +1,4 @@
-//! Generates `docs/invariants.md` from the tables of invariants, liveness goals and faults.
+//! Generates `validation/search/CATALOGUE.md` from the tables of invariants, liveness goals and faults.
 //!
 //! `UPDATE_EXPECT=1 cargo test -p kraftscope-search --test all catalogue` rewrites the page.
 
@@ -7,39 +7,22 @@ use kraftscope_search::converge::Goal;
 use kraftscope_search::fault::Fault;
 use kraftscope_search::history::ClientInvariant;
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/invariants.md");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/CATALOGUE.md");
+const MANUAL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/invariants.md");
 
 const INTRODUCTION: &str = "\
-# Invariants
+# Catalogue of invariants
 
 <!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-search --test all catalogue -->
 
-The simulator checks these properties and reports each violation by its code, such as `S5`. In a
-[scenario](scenario-language.md), `show broken` prints the violations and `until broken` runs to the first one.
-[Searching for bugs](searching-for-bugs.md) explains how to look for violations automatically.
-
-The first letter of a code gives the area:
-
-| Letter | Area |
-|---|---|
-| L | Any log |
-| K | The KRaft metadata quorum |
-| P | Partition and broker state |
-| S | Safety of replicated records |
-| C | Guarantees to clients |
-| G | Consumer groups |
-| T | Transactions |
-| M | Disks and log directories |
-| O | Tiered storage |
-| R | Per-partition Raft groups (`mode kafkaraft`) |
-| Z | ZooKeeper |
-| V | Liveness: recovery after all faults are healed |
+This page lists every property that the simulator and the bug search check. [Invariants](../../docs/invariants.md) in the
+manual explains the letters of the codes, and how to see a violation.
 
 ## Checked after every step
 
 Many invariants have a [precondition](#preconditions). For example, Kafka does not guarantee that committed records
 survive an unclean leader election, so losing them that way is not a violation. `show lost` still reports the loss.
-A linked code also has [exemptions](#exemptions), and some can be violated by [Kafka itself](#hazards-in-kafka).
+A linked code also has [exemptions](#exemptions), and some can be violated by [Kafka itself](../../docs/invariants.md#hazards-in-kafka).
 
 | Code | Name | Invariant | Precondition | Source |
 |---|---|---|---|---|
@@ -153,8 +136,8 @@ fn catalogue() -> String {
 }
 
 #[test]
-fn the_invariants_page_is_up_to_date() {
-    const REMEDY: &str = "docs/invariants.md is out of date: rerun this test with UPDATE_EXPECT=1";
+fn the_catalogue_is_up_to_date() {
+    const REMEDY: &str = "CATALOGUE.md is out of date: rerun this test with UPDATE_EXPECT=1";
     let wanted = catalogue();
     if std::env::var_os("UPDATE_EXPECT").is_some() {
         std::fs::write(FILE, &wanted).expect("the file can be written");
@@ -171,8 +154,9 @@ fn every_code_has_an_area_and_every_exemption_has_a_code() {
     let mut codes: Vec<&str> = INVARIANTS.iter().map(|row| row.id).collect();
     codes.extend(ClientInvariant::ALL.iter().map(|invariant| invariant.id()));
     codes.extend(Goal::ALL.iter().map(|goal| goal.id()));
+    let manual = std::fs::read_to_string(MANUAL).expect("the manual's page exists");
     for code in &codes {
-        assert!(INTRODUCTION.contains(&format!("| {} |", &code[..1])), "the area of {code}");
+        assert!(manual.contains(&format!("| {} |", &code[..1])), "the area of {code}");
     }
     for code in exempted() {
         assert!(codes.contains(&code), "{code} does not exist");

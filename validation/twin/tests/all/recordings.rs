@@ -90,7 +90,7 @@ const LESSONS: &str = "# The course on a real Kafka cluster
 
 <!-- Generated: UPDATE_EXPECT=1 cargo test -p kraftscope-twin --test all recordings:: -->
 
-Each file is a run as [the twin](../../docs/twin.md) recorded it on Apache Kafka. The page shows its mark
+Each file is a run as [the twin](../../validation/twin/README.md) recorded it on Apache Kafka. The page shows its mark
 \"Reproduced on Apache Kafka\" for what is listed as reproduced here.
 
 ## Lessons
@@ -107,7 +107,7 @@ const OTHERS: &str = "
 ## Claims and incidents
 
 A claim's run is reproduced if the first `expect` line after its point of interest held on Kafka. An incident is played
-with its solution, [under a lighter load](../../docs/twin.md#lessons-claims-and-incidents).
+with its solution, [under a lighter load](../../validation/twin/README.md#lessons-claims-and-incidents).
 
 | Run | Result |
 |---|---|
