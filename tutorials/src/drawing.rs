@@ -1,7 +1,7 @@
 //! Lessons and runs that start from drawn logs.
 //!
 //! A lesson's `drawing` block needs a history before [`Lesson::read`](crate::Lesson::read) accepts it.
-//! [`with_histories`] finds one, and packs it into the opening fence as `drawing history-1 TEXT`. So no line moves, a
+//! [`with_histories`] finds one, and packs it into the opening fence as `drawing history-2 TEXT`. So no line moves, a
 //! link keeps its run when the search changes, and a program that only reads lessons does not link the search.
 
 use crate::markdown::{self, Element, Fence};

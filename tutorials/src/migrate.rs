@@ -6,6 +6,9 @@
 //! Up to 0.1.1, a cut link kept only its latest messages. A file in format 1 that does not declare exact timing may be
 //! from those releases, and gets an old timing if that repairs it. A recorded attempt is matched with the start that it
 //! continues, because it may be older than the file.
+//!
+//! An old timing can hide a mistake, so `kraftscope lesson` reports a file that needs one. It also lets a `shutdown`
+//! directly after `until ready` happen at once, as it did in answers up to 0.1.2.
 
 use crate::challenge::Challenge;
 use crate::{FileFormat, Lesson, LessonError};

@@ -2,6 +2,7 @@
 //!
 //! The text is a recorded run, so every command can replay it. Its first line is a comment that names the harm, such as
 //! `# consequence 1: acknowledged-loss broker-2 4 0ms`, and its cursor is where the harm is evident.
+//! With another version in that comment, or after an edit, it opens as an ordinary run.
 
 use kraftscope_core::history::{History, is_whole, seal};
 use kraftscope_core::id::{NodeId, Offset};

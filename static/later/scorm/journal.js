@@ -19,7 +19,7 @@ import { isFromEarlierPackage } from './migrate.js';
  * @typedef {object} Entry
  * @property {number} format
  * @property {number} time When it was written, in milliseconds since 1970.
- * @property {number} [attempt] The attempt's number, in Moodle.
+ * @property {number} [attempt] The attempt's number, in Moodle. Without it, the entry belongs to the current attempt.
  * @property {number} [revision] In a claim.
  * @property {string} [latest] In a claim, the digest of the work.
  * @property {string} [unsent] In a draft, the work.

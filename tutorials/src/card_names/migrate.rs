@@ -1,4 +1,12 @@
 //! Migrates the card numbers of kraftscope 0.1.0. `numbered/cards.txt` records the card that each number stands for.
+//!
+//! A number still identifies the same card, options and task after its lesson has changed:
+//!
+//! - A link, as in `card=3`, opens the same card or its replacement.
+//! - A range in a plan has the same cards, and any that were inserted between them.
+//! - Progress keeps its answers, except to replaced questions. A finished lesson stays finished.
+//!
+//! An article also keeps its older anchors, which were made from titles.
 
 use super::{CardNames, index_of_number};
 

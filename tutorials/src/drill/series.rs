@@ -8,6 +8,7 @@ use kraftscope_core::rng::Rng;
 const ROUND: u32 = 10;
 
 /// Homework stores only a seed, so the seed identifies the edition: all first-edition seeds are below this one.
+/// An exam without a check code also has the first edition.
 pub const MIN_HOMEWORK_SEED: u64 = 2_000_000_000;
 
 /// Generates the questions of one seed. A question depends on the earlier ones of its round, which are kept here.

@@ -14,6 +14,8 @@
 //! lecturer's question and the changes to single pictures.
 //! Edits are written in the newest format.
 //!
+//! Formats 1 to 4 keep the whole built-in homework until the lecturer changes which steps are taught.
+//!
 //! `step` and `skip` give a step's name and minutes, in teaching order. If any step is listed, the unlisted ones are
 //! skipped. A step takes 1 to 240 minutes. A topic name starts with a letter and has at most 16 characters.
 

@@ -2,6 +2,8 @@
 //!
 //! A built-in plan is `plans/NAME/{en,zh}.md`; `tutorials/README.md` has the format. A lecturer's changes are
 //! [`Edits`], which name a built-in plan and its steps, so an edited plan has a short link that opens in any language.
+//!
+//! The plan `replication` is an earlier first class. *Teach* does not list it, but its links still open.
 
 mod addition;
 mod annotations;

@@ -1,7 +1,8 @@
 //! A demonstration: what the audience sees at each press, in order.
 //!
 //! Which beats the sandbox shows depends on state that a run's text lacks, so each frame has the options of the search
-//! that found its beat. Words are stored as they were shown.
+//! that found its beat. Words are stored as they were shown. A release that cannot find one of the beats shows a still
+//! picture of that time, with the stored caption.
 //!
 //! Plans store these types as JSON. Changing a field needs a new format: see `docs/stability.md`.
 

@@ -8,6 +8,9 @@
 //! # kraftscope-import 2: unknown quorum
 //! # kraftscope-import 2: assumed placement of orders partitions all
 //! ```
+//!
+//! Format 1 opens, but no restart is called safe for it. With another number, or an unknown or missing line, the scenario
+//! runs, but gets no advice.
 
 mod collect;
 mod faults;

@@ -13,6 +13,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// The format of the state, in storage and in suspend data. Format 2 added drills, and format 3 the names of cards.
+///
+/// In suspend data without the optional `handed-in`, an open attempt waits for its written answers, and a completed one
+/// stays completed. An optional fourth element marks an abridged copy.
 pub(super) const FORMAT: u64 = 3;
 /// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `copy.js` may append.
 const MAX_SUSPEND_CHARS: usize = 4095;
