@@ -1,4 +1,4 @@
-//! `kraftscope run --sequence`: a run as Mermaid, or as the JSON that `docs/reference/sequence.md` describes.
+//! `kraftscope run --sequence`: a run as Mermaid, or as the JSON that `docs/sequence.md` describes.
 
 use crate::output::Destination;
 use crate::progress;

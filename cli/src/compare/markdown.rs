@@ -1,4 +1,4 @@
-//! Markdown tables for `docs/reference/comparisons.md`.
+//! Markdown tables for `docs/comparing-modes.md`.
 //!
 //! Some results for the scripts in `web/compare` look like errors, but are not:
 //!

@@ -20,6 +20,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 const LANGUAGE: &str = "../docs/scenario-language.md";
+const REQUESTS: &str = "simulator/REQUESTS.md";
 const SETTINGS: &str = "../docs/settings.md";
 const SWITCH_LIST: &str = "protocol/SWITCHES.md";
 
@@ -86,7 +87,7 @@ fn every_keyword_has_a_row() {
     names.extend(TopicConfig::LOG_SETTINGS.map(|config| config.names().0));
     keywords.extend(names.into_iter().map(String::from));
 
-    let page = read(LANGUAGE);
+    let page = [LANGUAGE, REQUESTS].map(read).join("\n");
     let spans: Vec<&str> = rows(&page).flatten().flat_map(code_spans).collect();
     for word in spans.iter().flat_map(|span| span.split(|character| !is_keyword_character(character))) {
         keywords.remove(word);
@@ -94,6 +95,47 @@ fn every_keyword_has_a_row() {
     let shows = SHOWS.iter().map(|verb| format!("show {}", verb.usage));
     keywords.extend(shows.filter(|usage| !spans.contains(&usage.as_str())));
     assert!(keywords.is_empty(), "{LANGUAGE} has no row for {keywords:#?}");
+}
+
+/// The values that turn a row's syntax into an example.
+const PLACEHOLDERS: &[(&str, &str)] = &[
+    ("A", "broker-1"),
+    ("B", "broker-2"),
+    ("BROKER", "broker-2"),
+    ("CONSUMER", "consumer-1"),
+    ("CONTROLLER", "controller-1"),
+    ("GROUP", "billing"),
+    ("LIST", "2,3"),
+    ("MESSAGE", "123"),
+    ("N", "2"),
+    ("NODE", "broker-1"),
+    ("OFFSET", "3"),
+    ("OP", ">="),
+    ("PARTITION", "orders-0"),
+    ("PPM", "10000"),
+    ("PRODUCER", "producer-1"),
+    ("SPAN", "2s"),
+    ("TIME", "12s"),
+    ("TOPIC", "orders"),
+];
+
+/// The syntax with every optional part, the first of any alternatives, and a value for each placeholder.
+fn filled_in(syntax: &str) -> String {
+    let words = syntax.split(' ').map(|word| {
+        let word = word.split("\\|").next().unwrap().trim_matches(['[', ']', '.']);
+        PLACEHOLDERS.iter().find(|(name, _)| *name == word).map_or(word, |(_, value)| *value)
+    });
+    words.collect::<Vec<_>>().join(" ")
+}
+
+/// The example in a row's own column or after `Example:`, or else one for each syntax in its first cell.
+fn examples_of(table: &str, cells: &[&str]) -> Vec<String> {
+    let last = cells[cells.len() - 1];
+    let in_column = table.contains("| Example |\n").then_some(last);
+    match in_column.or_else(|| Some(last.split_once("Example: ")?.1)) {
+        Some(example) => vec![code_spans(example).collect::<Vec<_>>().join("\n")],
+        None => code_spans(cells[0]).map(filled_in).collect(),
+    }
 }
 
 /// Wraps the example of a row in a scenario. The section of the page determines what kind of line it is.
@@ -113,14 +155,17 @@ fn every_row_has_an_example_that_parses() {
     let mut failures = Vec::new();
     for section in page.split("\n## ").skip(1) {
         let title = section.lines().next().unwrap();
-        let tables = section.split("\n\n").filter(|block| block.contains("| Example |\n"));
-        for cells in tables.flat_map(rows) {
-            let lines: Vec<&str> = code_spans(cells.last().unwrap()).collect();
-            assert!(!lines.is_empty(), "{} has no example", cells[0]);
-            let text = scenario_for(title, &lines.join("\n"));
-            // The arguments of `show` are parsed only when it runs.
-            let error = if title == "Output" { check(&text).err() } else { Scenario::parse(&text).err() };
-            failures.extend(error.map(|error| format!("{}: {error}", cells[0])));
+        for table in section.split("\n\n").filter(|block| !block.starts_with("| Placeholder |")) {
+            for cells in rows(table) {
+                for example in examples_of(table, &cells) {
+                    assert!(!example.is_empty(), "{} has no example", cells[0]);
+                    let text = scenario_for(title, &example);
+                    // The arguments of `show` are parsed only when it runs.
+                    let error =
+                        if title == "Output" { check(&text).err() } else { Scenario::parse(&text).err() };
+                    failures.extend(error.map(|error| format!("{}: {error}", cells[0])));
+                }
+            }
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");

@@ -1,6 +1,6 @@
 //! A drill discards a decision that differs from its rule. That could hide a bug in either, so each needs a known cause.
 //!
-//! `-- --nocapture` prints how often each cause in `docs/reference/drills.md` occurs.
+//! `-- --nocapture` prints how often each cause in `tutorials/README.md` occurs.
 
 use super::{Choice, Drill, LEVELS, Question, Rule, Situation, deck, observe};
 use kraftscope_core::decision::{self, Conclusion, Decision, Status};

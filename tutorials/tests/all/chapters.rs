@@ -116,14 +116,14 @@ fn every_glossary_term_has_a_lesson_and_exists_in_every_language() {
 }
 
 #[test]
-fn the_manual_lists_every_chapter_in_order() {
-    let page = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/lessons.md"));
-    let page = page.expect("docs/lessons.md exists");
-    let lines: Vec<&str> = page.lines().filter(|line| line.contains("](../tutorials/chapters/")).collect();
+fn the_readme_lists_every_chapter_in_order() {
+    let page = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md"));
+    let page = page.expect("tutorials/README.md exists");
+    let lines: Vec<&str> = page.lines().filter(|line| line.contains("](chapters/")).collect();
     let title = |chapter: &Chapter| chapter.title(Lang::English);
     let expected = course().map(|chapter| {
         let number = chapter.number().expect("it is built in");
-        format!("| {number} | [{}](../tutorials/{})", title(chapter), chapter.file(Lang::English))
+        format!("| {number} | [{}]({})", title(chapter), chapter.file(Lang::English))
     });
     assert_eq!(lines.len(), CHAPTERS.len());
     expected.zip(lines).for_each(|(begins, line)| assert!(line.starts_with(&begins), "{line}: not {begins}"));

@@ -13,7 +13,8 @@ const MAX_DIFFERENCES: u32 = 20;
 
 /// Gives Kafka's own classes and the simulator's components the same random inputs, and compares every step
 ///
-/// The exit status is 0 if both agree, 1 if they differ, and 2 if they could not be compared. See validation/lockstep/README.md.
+/// The exit status is 0 if both agree, 1 if they differ, and 2 if they could not be compared.
+/// See validation/lockstep/README.md.
 #[derive(Debug, Parser)]
 #[command(bin_name = "cargo xtask lockstep")]
 struct Options {

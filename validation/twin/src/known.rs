@@ -10,7 +10,7 @@
 //! A scenario file, lesson, claim or incident with a known difference still exits with 1, because its case file does
 //! not pass.
 //!
-//! Source: `docs/what-is-simulated.md`, "What the twin compares".
+//! Source: `validation/twin/README.md`, "What the twin compares".
 //! Left out: the other differences listed there. Random scripts have no tiered storage, retention or second log
 //! directory, and wait for many heartbeat intervals after a link heals.
 

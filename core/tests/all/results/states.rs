@@ -316,7 +316,7 @@ fn repairs(sim: &Sim, node: NodeId) -> Vec<Action> {
     actions
 }
 
-/// `-- --nocapture` prints the figures of `docs/results.md`.
+/// `-- --nocapture` prints the number of runs, which `core/simulator/README.md` quotes.
 fn check(scripts: &[Script]) {
     let mut failures = Vec::new();
     let mut removed = 0;

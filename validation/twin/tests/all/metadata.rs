@@ -2,7 +2,7 @@
 //! changed setting, a failover and the old leader's return.
 //!
 //! `cargo xtask twin --metadata` recorded each `.metadata` file in `tests/metadata` from the scenario beside it.
-//! `docs/what-is-simulated.md` explains the differences that these tests list.
+//! `validation/twin/README.md` explains the differences that these tests list.
 
 use expect_test::expect;
 use kraftscope_core::history::History;
