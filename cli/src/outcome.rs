@@ -3,7 +3,7 @@
 use crate::progress;
 use kraftscope_core::account::{Account, HORIZON, Interval, Lane, PartitionTimeline, Timeline};
 use kraftscope_core::beats::{self, Position, Subject};
-use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, Retention};
+use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, Replay, Retention};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
 use kraftscope_words::Lang;
@@ -39,12 +39,13 @@ pub(crate) fn print(mut history: History, subject: Subject, is_json: bool) -> Re
 /// Whether the timeouts that are still pending harm no record, and change no state or role.
 fn is_final(mut history: History) -> bool {
     let end = Position::of(&history);
+    let before = Replay::near(&history, end.event).into_sim();
     // Settling looks for a lull between all notes, including routine ones.
     history.set_retention(Retention::Everything);
     if !beats::settle(&mut history, MAX_EVENTS_PER_LINE) {
         return false;
     }
-    let rest = Account::new(&history, end);
+    let rest = Account::new(&history, end).with_before(before);
     let is_steady = |own: &PartitionTimeline| {
         let mut lanes = own.writes.iter().map(|(_, lane)| lane).chain(own.reads.iter().map(|(_, lane)| lane));
         own.leader.len() <= 1 && own.isr.len() <= 1 && lanes.all(|lane| lane.outline().len() <= 1)

@@ -127,6 +127,12 @@ impl<'a> Account<'a> {
         Account { history, start, before: OnceCell::new(), ledger: OnceCell::new(), course: OnceCell::new() }
     }
 
+    /// Saves a replay, if the caller has kept the cluster just after the start's event.
+    #[must_use]
+    pub fn with_before(self, before: Sim) -> Account<'a> {
+        Account { before: OnceCell::from(before), ..self }
+    }
+
     /// The cluster at the start.
     pub fn before(&self) -> &Sim {
         self.before.get_or_init(|| Replay::after(self.history, self.start.event).into_sim())
@@ -181,7 +187,9 @@ impl<'a> Account<'a> {
 
     fn course(&self) -> &Course {
         self.course.get_or_init(|| {
-            let mut replay = Replay::new(self.before().clone());
+            let mut sim = self.before().clone();
+            sim.stop_checking();
+            let mut replay = Replay::new(sim);
             let mut tracker = WaitTracker::new(replay.sim());
             let mut states = TimelineTracker::new(replay.sim(), self.start.time);
             let mut requests = requests::Undelivered::default();

@@ -91,7 +91,10 @@ impl Probe<'_> {
 
     /// Whether a consumer knows the topic with fewer partitions. No error makes it ask again.
     fn is_unaware(&self, consumer: &Consumer, partition: TopicPartition) -> bool {
-        (1..=partition.partition).contains(&consumer.network.metadata.partition_count(partition.topic))
+        let metadata = &consumer.network.metadata;
+        // Counting visits every partition of the topic.
+        !metadata.partitions.contains_key(&partition)
+            && (1..=partition.partition).contains(&metadata.partition_count(partition.topic))
     }
 
     /// Nobody misses an unknown partition while it is empty.
