@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// The maximum number of threads.
 const MAX_JOBS: usize = 256;
 /// The number of events between updates of a scenario's progress.
-const SLICE_EVENTS: u64 = 20_000;
+const SLICE_EVENTS: u64 = 5_000;
 /// A run keeps everything until it has this many events and notes, about 200 MB, because that saves a replay.
 const MAX_COMPLETE_ENTRIES: u64 = 1_000_000;
 
@@ -65,12 +65,20 @@ pub(crate) fn finish_script(
 ) -> Result<(), ScenarioError> {
     progress::begin("simulating");
     let mut forecast = Forecast::default();
+    let mut previous = history.event();
     while !script.go_on(history, SLICE_EVENTS)? {
-        if history.end().0 + history.note_count() > MAX_COMPLETE_ENTRIES {
+        let until = script.undisturbed_until();
+        let is_long = history.end().0 + history.note_count() > MAX_COMPLETE_ENTRIES;
+        let kept = history.kept_bytes_after(previous, retention);
+        forecast.observe(history, until, kept, is_long);
+        if is_long {
             history.set_retention(retention);
-            forecast.observe(history.now(), script.undisturbed_until());
         }
-        progress::detail(format!("event {}, at {}", history.event(), history.now()));
+        previous = history.event();
+        let now = history.now();
+        let end = script.earliest_end(now);
+        let share = if now < end { format!(" of {end} ({}%)", 100 * now.0 / end.0) } else { String::new() };
+        progress::detail(format!("event {previous}, at {now}{share}"));
     }
     Ok(())
 }

@@ -95,3 +95,16 @@ fn a_run_that_exceeds_the_memory_limit_is_refused_with_the_limit_and_a_remedy() 
         assert!(error.contains("use a shorter time"), "{verb}: {error}");
     }
 }
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_run_that_no_machine_can_hold_is_refused_at_its_start_without_a_ulimit() {
+    let cluster = "set kraftscope.record.bytes 1000\ntopic tickets partitions 900 replicas 3\n\
+        producer topics tickets interval 10ms burst 100\n----\nuntil ready\n";
+    let path = crate::calls::file("a-year.txt", &format!("{cluster}{}", "run 1h\n".repeat(24 * 365)));
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_kraftscope"));
+    let output = command.args(["run", "--outcome", &path]).output().expect("the command starts");
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(1), "{error}");
+    assert!(error.contains("MB of memory (") && error.contains("MB or more; use a shorter time"), "{error}");
+}

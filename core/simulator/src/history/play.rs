@@ -179,6 +179,14 @@ impl ScriptRunner {
         Some(run_until(self.began?, Span(spans.reduce(u64::saturating_add)?)))
     }
 
+    /// The time at which the script will end at the earliest. Lines that wait for a condition count as nothing.
+    pub fn earliest_end(&self, now: Time) -> Time {
+        let rest = self.lines.get(self.next..).unwrap_or_default();
+        let spans = rest.iter().map(|(_, line)| if let Line::Run(span) = line { span.0 } else { 0 });
+        let start = self.began.map_or(now, |began| began.time);
+        Time(spans.fold(start.0, u64::saturating_add)).max(self.end)
+    }
+
     /// Whether a line that has not finished [needs the checker](Condition::needs_checker).
     pub fn needs_checker(&self) -> bool {
         self.lines.iter().skip(self.next).any(|(_, line)| match line {

@@ -4,6 +4,7 @@ use super::History;
 use super::branch::{NoteLog, StepLog};
 use kraftscope_protocol::id::StepId;
 use kraftscope_protocol::note::{Note, NoteLane};
+use kraftscope_protocol::time::Time;
 
 /// The notes that are kept of old events, from most to fewest.
 ///
@@ -46,6 +47,19 @@ impl History {
     /// From now on, keeps only this much of old events. The details are replayed when the cursor returns to them.
     pub fn set_retention(&mut self, retention: Retention) {
         self.branch.event_log.set_retention(retention, &self.branch.script);
+    }
+
+    /// The bytes that the log keeps for good of the events after `event`, with this retention. It is a lower bound on
+    /// what those events add to the run's memory.
+    pub fn kept_bytes_after(&self, event: StepId, retention: Retention) -> u64 {
+        let notes = self.notes(self.first_note(event.next())..self.note_count());
+        let notes = notes.filter(|log| retention.keeps(&log.note)).count();
+        let per_event = match retention {
+            Retention::Everything => size_of::<StepLog>(),
+            Retention::Notes | Retention::Results | Retention::Changes => size_of::<Time>(),
+            Retention::Outline => 0,
+        };
+        self.end().0.saturating_sub(event.0) * per_event as u64 + (notes * size_of::<NoteLog>()) as u64
     }
 
     /// Calls `visit` with each event up to the cursor and all of its notes. It replays what has not been kept.

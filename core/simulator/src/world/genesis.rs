@@ -11,13 +11,13 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::fmt;
 use kraftscope_protocol::client::{Consumer, ConsumerSpec, ExternalClient, Producer, ProducerSpec};
-use kraftscope_protocol::config::{MAX_RACK_ENTRIES, Rack, Racks, Settings};
+use kraftscope_protocol::config::{MAX_RACK_ENTRIES, Rack, Racks, Settings, UNLIMITED};
 use kraftscope_protocol::group::coordinator::{MAX_OFFSETS_PARTITIONS, OFFSETS_TOPIC};
 use kraftscope_protocol::id::{
     DirectoryId, NODE_LIST_CAPACITY, NodeId, NodeKind, NodeList, ReplicaKey, Text, TopicPartition,
 };
 use kraftscope_protocol::kraft::{Quorum, QuorumDisk};
-use kraftscope_protocol::log_config::LogOverrides;
+use kraftscope_protocol::log_config::{LogConfig, LogOverrides};
 use kraftscope_protocol::metadata::image::{Image, TopicImage};
 use kraftscope_protocol::mode::{MetadataPlane, Mode};
 use kraftscope_protocol::process::Process;
@@ -264,6 +264,14 @@ impl Genesis {
             "producers" => self.producer_ids().collect(),
             "consumers" => self.consumer_ids().collect(),
             node => vec![NodeId::parse(node)?],
+        })
+    }
+
+    /// Whether retention or compaction can remove records from one of its topics in a run of this length.
+    pub fn deletes_records_within(&self, length: Span) -> bool {
+        self.topics.iter().any(|topic| {
+            let config = LogConfig::of(&self.settings, &topic.logs);
+            config.policy.compacts() || config.retention < length || config.retention_records < UNLIMITED
         })
     }
 
