@@ -142,7 +142,9 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
     found.extend(review_captions(&lesson, chapter, &terms, language));
     found.extend(lesson.review_other_actions(chapter));
     let count = lesson.cards.len();
-    outln!("{}: '{}', {count} cards, about {} minutes", file.display(), lesson.title, lesson.minutes());
+    let minutes = lesson.minutes();
+    let unit = if minutes == 1 { "minute" } else { "minutes" };
+    outln!("{}: '{}', {count} cards, about {minutes} {unit}", file.display(), lesson.title);
     if options.beats {
         // A card that does not run is among the problems.
         let _ = lesson.for_each_card_run(|card, run| {
