@@ -3,11 +3,18 @@
  * components, or else the name of what is opening. Nothing here reacts to a click; `boot.js` keeps it for the page.
  */
 import { text } from './download/files.js';
+import { unpack } from './download/packed.js';
 import { isUntouched } from './progress.js';
 
 /**
- * The markup for each size of the stage, and the text files that the page needs to show the same.
- * @typedef {{ start: string, middles: [number[], string][], end: string, texts: string[] }} Page
+ * The markup for each size of the stage, and the text files that the page needs to show the same. A lesson's first
+ * page also has the paths of its cards by the numbers that older links use.
+ * @typedef {object} Page
+ * @property {string} start
+ * @property {[number[], string][]} middles
+ * @property {string} end
+ * @property {string[]} texts
+ * @property {Record<string, string>} numbered
  */
 
 /** The end of the text key `opening.…`, by the first word of a link. @type {Record<string, string>} */
@@ -74,8 +81,11 @@ function pathOf(progress) {
 
 /** @param {string} folder @param {string} path @returns {Promise<Page>} */
 async function fetchPage(folder, path) {
-  const response = await fetch(`${folder}/${path}.json`, { priority: 'high' });
-  const page = await response.json();
+  const lesson = path.replace(/\/\d+$/, '');
+  const page =
+    lesson === path
+      ? await unpack(await fetch(`${folder}/${path}.bin`, { priority: 'high' }))
+      : (await fetchPage(folder, lesson)).numbered[path];
   return typeof page === 'string' ? fetchPage(folder, page) : page;
 }
 

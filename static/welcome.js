@@ -2,6 +2,7 @@
  * Plays the first screen from keyframes while the simulator downloads, in the placeholder of `index.html`.
  * `teaching/articles/src/welcome.rs` writes them, and `web/logic/src/model/welcome.rs` continues where they are.
  */
+import { unpack } from './download/packed.js';
 import { frameAt, paint } from './keyframes.js';
 
 /**
@@ -73,8 +74,8 @@ export class Welcome {
     this.shown = '';
     if (!size || size === this.size) return;
     this.size = size;
-    const recording = await fetch(new URL(`${this.lang}-${size}.json`, import.meta.url), { priority: 'high' })
-      .then((response) => /** @type {Promise<Recording>} */ (response.json()))
+    const recording = await fetch(new URL(`${this.lang}-${size}.bin`, import.meta.url), { priority: 'high' })
+      .then((response) => /** @type {Promise<Recording>} */ (unpack(response)))
       .catch(() => undefined);
     if (!recording || size !== this.size || !this.stage.isConnected) return;
     this.recording = recording;

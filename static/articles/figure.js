@@ -1,5 +1,6 @@
 /** A figure of an article. It steps through the frames that the build has drawn, and plays the keyframes between them. */
-import { fetchText } from '../download/attempt.js';
+import { DownloadError, fetchBytes } from '../download/attempt.js';
+import { unpack } from '../download/packed.js';
 import { retrying } from '../download/retry.js';
 import { frameAt, paint } from '../keyframes.js';
 
@@ -14,6 +15,7 @@ import { frameAt, paint } from '../keyframes.js';
  */
 /** @typedef {{ items: string[], figures: Strip[][] }} Frames */
 /** A figure's motions, by variant and beat. @typedef {{ items: string[], variants: import('../keyframes.js').Motion[][] }} Keyframes */
+/** The motions of some figures, and the first figure of each such file. @typedef {{ starts: number[], figures: Keyframes[] }} Group */
 /** @typedef {'wide' | 'narrow'} Layout */
 
 /** How long a click waits for a download, in milliseconds. */
@@ -66,14 +68,26 @@ function download(ending, isRequired, read) {
   // A host may shorten the address, so the page's file name comes from the link to its translation.
   const page = /** @type {HTMLAnchorElement} */ (document.querySelector('a[hreflang]')).href.split('/').pop();
   const url = `${page}`.replace(/html$/, ending);
-  const attempt = async (/** @type {boolean} */ isRetry) => read(JSON.parse(await fetchText(url, isRetry)));
+  const attempt = async (/** @type {boolean} */ isRetry) => {
+    const response = new Response(await fetchBytes(url, isRetry));
+    return read(await unpack(response).catch(() => Promise.reject(new DownloadError('damaged'))));
+  };
   const file = files.get(url) ?? retrying(isRequired ? url : null, attempt);
   files.set(url, file);
   return file;
 }
 
 /** The frames of this page's figures. @param {Layout} name */
-const load = (name) => download(`${name}.json`, true, (frames) => complete(frames, name));
+const load = (name) => download(`${name}.bin`, true, (frames) => complete(frames, name));
+
+/** The keyframes of the figure with this number, from 1. @param {number} number @param {Layout} name */
+async function loadKeyframes(number, name) {
+  const group = (/** @type {number} */ start) =>
+    download(`${start}.${name}.bin`, false, (json) => /** @type {Group} */ (json));
+  const { starts } = await group(1);
+  const start = starts.findLast((first) => first <= number) ?? 1;
+  return (await group(start)).figures[number - start];
+}
 
 export class Figure {
   /** @param {HTMLElement} element @param {number} number its place among the page's figures */
@@ -112,7 +126,7 @@ export class Figure {
   /** This figure's keyframes, unless motion is paused. @param {Layout} name */
   keyframes(name) {
     if (motion.isPaused) return undefined;
-    return download(`${this.number + 1}.${name}.json`, false, (json) => /** @type {Keyframes} */ (json));
+    return loadKeyframes(this.number + 1, name);
   }
 
   /** Paper gets the key beat of the first run, which is what the text describes. */

@@ -47,11 +47,11 @@ pub(crate) fn is_icon(name: &str) -> bool {
 
 /// Whether this is the first screen's keyframes in one size and language, or its texts in one language.
 pub(crate) fn is_welcome_data(name: &str) -> bool {
-    name.starts_with(welcome::FOLDER) && name.ends_with(".json")
+    name.starts_with(welcome::FOLDER) && !name.ends_with(welcome::SCRIPT)
 }
 
 /// Whether this is the first screen's keyframes in one size and language.
-pub fn is_keyframes(name: &str) -> bool {
+fn is_keyframes(name: &str) -> bool {
     is_welcome_data(name) && !name.contains(welcome::WORDS)
 }
 
@@ -108,8 +108,8 @@ mod tests {
     fn a_link_counts_with_the_heaviest_prerendered_page() {
         let files = [
             ("texts-00ff/i18n/en.json", 1),
-            ("prerendered-00ff/en/learn.json", 2),
-            ("prerendered-00ff/zh/lesson/04-isr.json", 4),
+            ("prerendered-00ff/en/learn.bin", 2),
+            ("prerendered-00ff/zh/lesson/04-isr.bin", 4),
         ];
         assert_eq!(first_load(&files), [1, 0, 4]);
     }
@@ -119,8 +119,8 @@ mod tests {
         let files = |language| {
             [
                 ("texts-00ff/i18n/en.json", language),
-                ("welcome-00ff/en-900x390.json", 1),
-                ("welcome-00ff/zh-320x330.json", 2),
+                ("welcome-00ff/en-900x390.bin", 1),
+                ("welcome-00ff/zh-320x330.bin", 2),
                 ("welcome-00ff/words-en.json", 4),
                 ("welcome-00ff/welcome.js", 8),
             ]

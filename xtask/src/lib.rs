@@ -18,7 +18,7 @@ mod page;
 pub mod shell;
 
 pub use dist::Dist;
-pub use first::{first_load, is_first, is_keyframes, is_prerendered};
+pub use first::{first_load, is_first, is_prerendered};
 pub use page::hosted::fingerprint;
 
 use anyhow::Result;
@@ -137,5 +137,5 @@ impl Parts {
 
 /// Compresses with gzip at the highest level.
 pub fn gzip(bytes: &[u8]) -> Vec<u8> {
-    page::gzip(bytes, flate2::Compression::best())
+    page_server::gzip(bytes, flate2::Compression::best())
 }

@@ -89,7 +89,12 @@ async fn file(name: &str, shared: &Shared) -> Response<Content> {
         let path = name.to_owned();
         let files = tokio::task::spawn_blocking(move || generate(&path)).await;
         match files.unwrap_or_else(|error| Err(error.to_string())) {
-            Ok(files) => files.into_iter().for_each(|(name, text)| shared.lock().generated.add(&name, text)),
+            Ok(files) => {
+                for (name, text) in files {
+                    let file = site::File::of_text(&name, &text, false);
+                    shared.lock().generated.put(&name, file);
+                }
+            }
             Err(why) => return error_response(StatusCode::INTERNAL_SERVER_ERROR, &why),
         }
     }

@@ -32,7 +32,7 @@ mod site;
 mod tests;
 
 pub use browser::open_browser;
-pub use site::{File, Site};
+pub use site::{File, Site, gzip};
 
 use channel::EventChannel;
 use hyper::server::conn::http1;

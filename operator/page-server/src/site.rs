@@ -1,7 +1,14 @@
 //! The files of a page and their HTTP metadata.
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use hyper::body::Bytes;
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::io::Write;
+
+/// The ending of a file of JSON that is stored with gzip. The page unpacks it, so a host needs neither the plain text nor
+/// any configuration. Some hosts would unpack a name with `.gz` on the way, and others refuse endings that they do not know.
+const PACKED: &str = ".bin";
 
 /// The files of a page, keyed by relative path.
 #[derive(Debug, Default)]
@@ -15,6 +22,15 @@ pub struct File {
     pub bytes: Bytes,
     /// Whether the name contains a content hash, which lets browsers cache the file indefinitely.
     pub hashed: bool,
+}
+
+impl File {
+    /// A text as it is stored under this name. A name that ends in `.bin` means gzip.
+    pub fn of_text(name: &str, text: &str, hashed: bool) -> File {
+        let plain = text.as_bytes();
+        let bytes = if name.ends_with(PACKED) { gzip(plain, Compression::best()) } else { plain.to_vec() };
+        File { bytes: bytes.into(), hashed }
+    }
 }
 
 impl Site {
@@ -40,8 +56,7 @@ impl Site {
     pub fn add_hashed_folder(&mut self, stem: &str, texts: &BTreeMap<String, String>) -> String {
         let folder = format!("{stem}-{}", hash(texts.iter().flat_map(|(name, text)| [name, text])));
         for (name, text) in texts {
-            let file = File { bytes: text.clone().into(), hashed: true };
-            self.files.insert(format!("{folder}/{name}"), file);
+            self.files.insert(format!("{folder}/{name}"), File::of_text(name, text, true));
         }
         folder
     }
@@ -54,6 +69,13 @@ impl Site {
     pub fn iter(&self) -> impl Iterator<Item = (&str, &File)> {
         self.files.iter().map(|(name, file)| (name.as_str(), file))
     }
+}
+
+/// Compresses bytes with gzip.
+pub fn gzip(bytes: &[u8], level: Compression) -> Vec<u8> {
+    let mut encoder = GzEncoder::new(Vec::new(), level);
+    encoder.write_all(bytes).expect("writing to a Vec cannot fail");
+    encoder.finish().expect("writing to a Vec cannot fail")
 }
 
 /// A 16-character content hash.

@@ -46,7 +46,7 @@ struct Step {
     moment: String,
 }
 
-/// The file of a figure's motion in one layout.
+/// A figure's motion in one layout.
 #[derive(Debug, Serialize)]
 struct Keyframes {
     items: Vec<String>,

@@ -8,14 +8,16 @@
 //! | File in `articles/` | Contents |
 //! |---|---|
 //! | `LANG/NAME.html` | A page with all its text, and a picture for each figure |
-//! | `LANG/NAME.wide.json`, `LANG/NAME.narrow.json` | The last frame of each step of its figures and their variants |
-//! | `LANG/NAME.N.wide.json`, `LANG/NAME.N.narrow.json` | The keyframes between the steps of its Nth figure |
+//! | `LANG/NAME.wide.bin`, `LANG/NAME.narrow.bin` | The last frame of each step of its figures and their variants |
+//! | `LANG/NAME.N.wide.bin`, `LANG/NAME.N.narrow.bin` | The keyframes between the steps of its Nth figure and the next few |
 //! | `previews/NAME.svg` | The link preview, which `cargo xtask dist` converts to PNG |
 //!
 //! The bundler adds the style sheet, the scripts and the twin's recordings. All links are relative, so the site works from any
 //! folder.
 //!
 //! The simulator's first screen is a figure too until the simulator has loaded, so its keyframes are also written here.
+//!
+//! A `.bin` file is generated as JSON, and stored with gzip.
 //!
 //! `xtask` runs this crate as a program, and `kraftscope open` links it; both local servers generate a page when it
 //! is requested. The scripts in `static/articles` are not Yew components, because a figure must step before any
@@ -29,6 +31,7 @@ mod compact;
 mod document;
 mod draft;
 mod figure;
+mod keyframes;
 mod pages;
 mod parallel;
 mod preview;
@@ -98,7 +101,7 @@ impl Site<'_> {
         Ok(files)
     }
 
-    /// The same, with the keyframes of only those figures for which a file is wanted.
+    /// The same, with keyframes only if one of their files is wanted.
     fn files(&self, topic: Topic, lang: Lang, is_wanted: impl Fn(&str) -> bool) -> Result<Files, String> {
         let name = topic.name();
         let stem = folder(lang) + &name;
@@ -107,13 +110,16 @@ impl Site<'_> {
         let mut files = Files::from([(format!("{stem}.html"), html)]);
         if !page.body.figures.is_empty() {
             let frames =
-                |layout| (format!("{stem}.{layout}.json"), figure::frames(&page.body.figures, layout));
+                |layout| (format!("{stem}.{layout}.bin"), figure::frames(&page.body.figures, layout));
             files.extend(Layout::ALL.map(frames));
         }
-        for (number, figure) in (1..).zip(&page.body.figures) {
-            let paths = Layout::ALL.map(|layout| format!("{stem}.{number}.{layout}.json"));
-            if paths.iter().any(|path| is_wanted(path)) {
-                files.extend(paths.into_iter().zip(figure.keyframes()));
+        let path = |number: usize, layout: Layout| format!("{stem}.{number}.{layout}.bin");
+        let mut numbers = 1..=page.body.figures.len();
+        if numbers.any(|number| Layout::ALL.into_iter().any(|layout| is_wanted(&path(number, layout)))) {
+            let figures = Vec::from_iter(page.body.figures.iter().map(figure::Figure::keyframes));
+            for layout in Layout::ALL {
+                let own = Vec::from_iter(figures.iter().map(|both| both[layout as usize].as_str()));
+                files.extend(keyframes::files(&own).map(|(number, json)| (path(number, layout), json)));
             }
         }
         if self.has_previews && lang == Lang::English {

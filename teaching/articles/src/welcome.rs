@@ -28,7 +28,7 @@ struct Beat {
     suggestion: String,
 }
 
-/// A file `LANG-SIZE.json` for each language and each of these sizes, such as `1366x514`.
+/// A file `LANG-SIZE.bin` for each language and each of these sizes, such as `1366x514`.
 ///
 /// # Errors
 /// Fails if a size cannot be parsed.
@@ -44,7 +44,7 @@ fn in_language(lang: Lang, sizes: &[&str]) -> Result<Files, String> {
     for name in sizes {
         let size = parse_size(name).ok_or_else(|| format!("'{name}' is not a size, such as 1366x514"))?;
         let file = serde_json::to_string(&draw(&recording, &recording.stage(lang, size)));
-        files.insert(format!("{}-{name}.json", lang.tag()), file.map_err(|error| error.to_string())?);
+        files.insert(format!("{}-{name}.bin", lang.tag()), file.map_err(|error| error.to_string())?);
     }
     Ok(files)
 }

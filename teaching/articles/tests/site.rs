@@ -67,7 +67,7 @@ fn words(html: &str) -> f64 {
 
 /// A page's frames, with the numbers of their items added up as in `figure.js`.
 fn frames_of(page: &str) -> Value {
-    let mut frames: Value = serde_json::from_str(&SITE[&page.replace("html", "wide.json")]).expect("JSON");
+    let mut frames: Value = serde_json::from_str(&SITE[&page.replace("html", "wide.bin")]).expect("JSON");
     let variants = list_mut(&mut frames["figures"]).iter_mut().flat_map(list_mut);
     for frame in variants.flat_map(|variant| list_mut(&mut variant["frames"])) {
         let mut sum = 0;
@@ -272,10 +272,16 @@ fn a_page_with_all_its_frames_and_scripts_is_at_most_120_kb() {
     let read = |path: PathBuf| std::fs::read_to_string(root().join("static").join(path)).expect("an asset");
     let own = root().join("static/articles").read_dir().expect("the folder").flatten().map(|it| it.path());
     let shared = ["font", "tokens", "base", "header", "scene"].map(|name| format!("css/{name}.css").into());
-    let imports = ["keyframes.js", "download/attempt.js", "download/notice.js", "download/retry.js"];
+    let imports = [
+        "keyframes.js",
+        "download/attempt.js",
+        "download/notice.js",
+        "download/packed.js",
+        "download/retry.js",
+    ];
     let assets: usize =
         own.chain(shared).chain(imports.map(PathBuf::from)).map(|path| size(&read(path))).sum();
-    let frames = |name: &str| ["wide.json", "narrow.json"].map(|it| size(&SITE[&name.replace("html", it)]));
+    let frames = |name: &str| ["wide.bin", "narrow.bin"].map(|it| size(&SITE[&name.replace("html", it)]));
     let sizes = pages_with_figures()
         .map(|(name, html)| (assets + size(html) + frames(name)[0].max(frames(name)[1]), name));
     let largest = sizes.max().expect("a page");
@@ -286,17 +292,23 @@ fn a_page_with_all_its_frames_and_scripts_is_at_most_120_kb() {
 #[test]
 fn every_step_of_every_figure_has_keyframes_of_at_most_40_kb() {
     for (name, _) in pages_with_figures().filter(|(name, _)| has_keyframes(name)) {
-        for (number, variants) in (1..).zip(list(&frames_of(name)["figures"])) {
-            let [wide, narrow] =
-                ["wide", "narrow"].map(|it| name.replace("html", &format!("{number}.{it}.json")));
-            let largest = size(&SITE[&wide]).max(size(&SITE[&narrow]));
-            assert!(largest <= 40_000, "{wide}: {largest} bytes");
-            let keyframes: Value = serde_json::from_str(&SITE[&wide]).expect("JSON");
-            let beats = list(&keyframes["variants"]).iter().map(|beats| list(beats).len());
-            assert!(
-                beats.eq(list(variants).iter().map(|variant| list(&variant["frames"]).len() - 1)),
-                "{wide}"
-            );
+        for layout in ["wide", "narrow"] {
+            let path = |number: &Value| name.replace("html", &format!("{number}.{layout}.bin"));
+            let read = |path: &str| serde_json::from_str::<Value>(&SITE[path]).expect("JSON");
+            let mut figures = Vec::new();
+            for start in list(&read(&path(&1.into()))["starts"]) {
+                let path = path(start);
+                assert!(size(&SITE[&path]) <= 40_000, "{path}: {} bytes", size(&SITE[&path]));
+                assert_eq!(*start, figures.len() + 1, "{path}");
+                figures.extend(list(&read(&path)["figures"]).iter().cloned());
+            }
+            let frames = frames_of(name);
+            assert_eq!(figures.len(), list(&frames["figures"]).len(), "{name}");
+            for (keyframes, variants) in figures.iter().zip(list(&frames["figures"])) {
+                let beats = list(&keyframes["variants"]).iter().map(|beats| list(beats).len());
+                let steps = list(variants).iter().map(|variant| list(&variant["frames"]).len() - 1);
+                assert!(beats.eq(steps), "{name}");
+            }
         }
     }
 }
@@ -421,10 +433,10 @@ fn the_motion_of_a_beat_ends_in_the_frame_that_the_build_drew() {
 
 #[test]
 fn a_local_server_gets_a_page_with_its_frames_and_no_canonical_link() {
-    let files = files_for("articles/zh/claim-8.narrow.json").expect("a page");
-    assert!(files.contains_key("articles/zh/claim-8.narrow.json"));
+    let files = files_for("articles/zh/claim-8.narrow.bin").expect("a page");
+    assert!(files.contains_key("articles/zh/claim-8.narrow.bin"));
     assert!(!files["articles/zh/claim-8.html"].contains("canonical"));
-    let keyframes = "articles/zh/claim-8.1.narrow.json";
+    let keyframes = "articles/zh/claim-8.1.narrow.bin";
     assert!(!files.contains_key(keyframes) && files_for(keyframes).expect("a page").contains_key(keyframes));
     assert!(files_for("articles/pt/index.html").expect("no page").is_empty());
 }

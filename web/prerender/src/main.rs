@@ -5,8 +5,8 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `LANG/lesson/NAME.json`, `LANG/lesson/NAME/CARD.json` | A lesson's first card, and the card with that name or number |
-//! | `LANG/learn.json`, `LANG/learn/TRACK.json` | The course |
+//! | `LANG/lesson/NAME.bin`, `LANG/lesson/NAME/CARD.bin` | A lesson's first card, and the card with that name |
+//! | `LANG/learn.bin`, `LANG/learn/TRACK.bin` | The course |
 //!
 //! A file has a [`Page`], or else the path of another file that has the same one.
 mod page;
@@ -54,17 +54,25 @@ fn course_links() -> Vec<(String, Place)> {
     [("learn".to_owned(), place(TRACKS[0].name))].into_iter().chain(tracks).collect()
 }
 
-/// The files of these links. Only the first link to a place has its page.
+/// The files of these links. Only the first link to a place has its page, and one with a card's number has no file.
 fn files(links: &[(String, Place)], lang: Lang) -> Result<Files, String> {
+    let first_to =
+        |place: &Place| links.iter().find(|(_, other)| other == place).map(|(first, _)| first.clone());
+    let is_numbered = |path: &str| path.rsplit('/').next().is_some_and(|card| card.parse::<usize>().is_ok());
+    let (numbered, named): (Vec<_>, Vec<_>) = links.iter().partition(|(path, _)| is_numbered(path));
+    let numbered = numbered.into_iter().filter_map(|(path, place)| Some((path.clone(), first_to(place)?)));
+    let mut numbered: BTreeMap<String, String> = numbered.collect();
     let mut files = Files::new();
-    for (path, place) in links {
-        let first = links.iter().find(|(_, other)| other == place).map_or(path, |(first, _)| first);
-        let json = if first == path {
-            serde_json::to_string(&Page::render(place, lang).map_err(|error| format!("{path}: {error}"))?)
-        } else {
-            serde_json::to_string(first)
+    for (path, place) in named {
+        let json = match first_to(place).filter(|first| first != path) {
+            Some(first) => serde_json::to_string(&first),
+            None => {
+                let mut page = Page::render(place, lang).map_err(|error| format!("{path}: {error}"))?;
+                page.numbered = std::mem::take(&mut numbered);
+                serde_json::to_string(&page)
+            }
         };
-        files.insert(format!("{}/{path}.json", lang.tag()), json.map_err(|error| error.to_string())?);
+        files.insert(format!("{}/{path}.bin", lang.tag()), json.map_err(|error| error.to_string())?);
     }
     Ok(files)
 }
@@ -81,14 +89,18 @@ mod tests {
             assert!(question.contains(part), "{part}");
         }
         assert!(!question.contains("data-testid"), "the loader would mistake it for the page");
-        assert_eq!(files["zh/lesson/03-leader-dies/1.json"], r#""lesson/03-leader-dies""#);
+        let first: serde_json::Value = serde_json::from_str(&files["zh/lesson/03-leader-dies.bin"]).unwrap();
+        assert_eq!(first["numbered"]["lesson/03-leader-dies/1"], "lesson/03-leader-dies");
+        for path in first["numbered"].as_object().unwrap().values() {
+            assert!(files.contains_key(&format!("zh/{}.bin", path.as_str().unwrap())), "{path}");
+        }
     }
 
     #[test]
     fn the_course_lists_its_lessons_with_their_pictures() {
         files(&lesson_links(Chapter::named("03-leader-dies").unwrap())[..1], Lang::English).unwrap();
         let files = files(&course_links()[..1], Lang::English).unwrap();
-        let json = &files["en/learn.json"];
+        let json = &files["en/learn.bin"];
         assert!(!json.contains("begun"), "an earlier page has left its progress");
         assert!(json.contains("#lesson=03-leader-dies"));
         assert_eq!(json.matches("<svg class='sc-svg sketch'").count(), TRACKS[0].chapters().count());

@@ -11,6 +11,7 @@ use kraftscope_web::store::Store;
 use kraftscope_web::view::app::{App, AppProps};
 use kraftscope_words::Lang;
 use serde::Serialize;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use yew::LocalServerRenderer;
 
@@ -26,6 +27,8 @@ pub(crate) struct Page {
     end: String,
     /// The text files that the page needs to show the same. The loader fetches them beside the module.
     texts: Vec<String>,
+    /// In a lesson's first page, the path of each card by the path with its number.
+    pub(crate) numbered: BTreeMap<String, String>,
 }
 
 impl Page {
@@ -57,6 +60,7 @@ impl Page {
             middles: STAGES.into_iter().zip(middles).collect(),
             end: first[first.len() - end..].to_owned(),
             texts,
+            numbered: BTreeMap::new(),
         })
     }
 }

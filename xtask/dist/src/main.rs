@@ -2,7 +2,8 @@
 //!
 //! `KRAFTSCOPE_URL` is the URL where the page will be published; the articles' canonical links, their sitemap and
 //! share links from the single file point there. The build fails if a first visit loads more than
-//! [`MAX_FIRST_LOAD_BYTES`]. For `cargo xtask package`, see [`package`].
+//! [`MAX_FIRST_LOAD_BYTES`], or if the site exceeds [`MAX_SITE_BYTES`] or [`MAX_SITE_FILES`].
+//! For `cargo xtask package`, see [`package`].
 mod package;
 mod preview;
 mod verify;
@@ -10,7 +11,7 @@ mod verify;
 use anyhow::{Context, Result, ensure};
 use clap::Parser;
 use launch::parallel;
-use page_server::Site;
+use page_server::{File, Site};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use xtask::articles::{self, Generator};
@@ -20,6 +21,13 @@ use xtask::{Dist, Parts, Profile, shell};
 /// which is what most hosts serve. It catches accidents, such as a large dependency in the page, and is no reason to
 /// choose a worse design.
 const MAX_FIRST_LOAD_BYTES: usize = 3_300_000;
+/// What a teacher's web space can be expected to take.
+const MAX_SITE_BYTES: u64 = 90_000_000;
+const MAX_SITE_FILES: usize = 3_000;
+/// A smaller text gets no compressed copy, because it would arrive in one round trip anyway.
+const MIN_GZIP_BYTES: usize = 12_000;
+/// Brotli saves noticeable time only on larger files, such as the modules.
+const MIN_BROTLI_BYTES: usize = 200_000;
 /// The folder of the articles.
 const ARTICLES: &str = "articles";
 
@@ -76,6 +84,16 @@ fn run() -> Result<()> {
         "the first load is unexpectedly large: find the file in the last column that has grown, and check \
          whether the first screen needs it (see xtask/src/first.rs)"
     );
+    let files = shell::files_below(&dist.path());
+    let bytes = files.iter().map(|file| Ok(file.metadata()?.len())).sum::<Result<u64>>()?;
+    println!(
+        "site: {bytes} bytes (limit {MAX_SITE_BYTES}) in {} files (limit {MAX_SITE_FILES})",
+        files.len()
+    );
+    ensure!(
+        bytes <= MAX_SITE_BYTES && files.len() <= MAX_SITE_FILES,
+        "the site is too large for many hosts: pack or join its most numerous files"
+    );
     Ok(())
 }
 
@@ -98,27 +116,30 @@ fn write_articles(generator: &Generator, dist: &Path, address: Option<&str>) -> 
         Some(stem) => {
             shell::write(&dist.join(format!("{stem}.png")), painter.png(text).context(name.clone())?)
         }
-        None => write(dist, name, text.as_bytes()).map(drop),
+        None => write(dist, name, &File::of_text(name, text, false).bytes).map(drop),
     });
     written.into_iter().collect::<Result<()>>()?;
     println!("{ARTICLES}: {} pages", files.keys().filter(|name| name.ends_with(".html")).count());
     Ok(())
 }
 
-/// Writes a file, plus its compressed versions if they are smaller. Returns the raw, gzip and brotli sizes.
+/// Writes a file, and the compressed copies that are worth their space. Returns its size as it is, from a host that
+/// compresses with gzip, and from one that also sends the brotli copies.
 fn write(dist: &Path, name: &str, bytes: &[u8]) -> Result<[usize; 3]> {
     let path = &dist.join(name);
     shell::write(path, bytes)?;
     if !is_text(path) {
         return Ok([bytes.len(); 3]);
     }
-    // The highest quality would take minutes for the articles, the keyframes and the prerendered links.
-    let is_bulk = name.starts_with(ARTICLES) || xtask::is_keyframes(name) || xtask::is_prerendered(name);
-    let quality = if is_bulk { 9 } else { 11 };
-    let gzip = xtask::gzip(bytes);
-    let brotli = brotli(bytes, quality);
     let beside = |ending: &str| PathBuf::from(format!("{}.{ending}", path.display()));
-    shell::write(&beside("gz"), &gzip)?;
+    let gzip = xtask::gzip(bytes);
+    if bytes.len() >= MIN_GZIP_BYTES {
+        shell::write(&beside("gz"), &gzip)?;
+    }
+    if bytes.len() < MIN_BROTLI_BYTES || name.starts_with(ARTICLES) {
+        return Ok([bytes.len(), gzip.len(), gzip.len()]);
+    }
+    let brotli = brotli(bytes);
     shell::write(&beside("br"), &brotli)?;
     Ok([bytes.len(), gzip.len(), brotli.len()])
 }
@@ -146,9 +167,9 @@ fn is_text(path: &Path) -> bool {
     path.extension().and_then(|extension| extension.to_str()).is_some_and(|kind| compressible.contains(&kind))
 }
 
-fn brotli(bytes: &[u8], quality: u32) -> Vec<u8> {
+fn brotli(bytes: &[u8]) -> Vec<u8> {
     let mut out = Vec::new();
-    let mut encoder = brotli::CompressorWriter::new(&mut out, 1 << 16, quality, 24);
+    let mut encoder = brotli::CompressorWriter::new(&mut out, 1 << 16, 11, 24);
     encoder.write_all(bytes).expect("writing to a Vec cannot fail");
     drop(encoder);
     out

@@ -10,12 +10,11 @@ pub(crate) mod linker;
 pub(crate) mod prerendered;
 mod rules;
 mod single;
-mod site;
 mod wasm;
 pub(crate) mod welcome;
 
+pub(crate) use page_server::Site;
 pub(crate) use single::single_file;
-pub(crate) use site::{Site, gzip};
 pub(crate) use wasm::Profile;
 
 use crate::articles::Generator;

@@ -7,7 +7,7 @@
 //! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm/package.js`. It may load the
 //! course system's player in a frame (`server.js`).
 use super::index::Link;
-use super::{Parts, Profile, root_of, script_hash, site, with_head};
+use super::{Parts, Profile, root_of, script_hash, with_head};
 use crate::{articles, shell};
 use anyhow::{Context, Result, bail};
 use base64::Engine;
@@ -94,7 +94,7 @@ fn script(parts: &Parts) -> Result<String> {
         Profile::Dev => flate2::Compression::fast(),
         Profile::Release => flate2::Compression::best(),
     };
-    let packed = |wasm: &[u8]| STANDARD.encode(site::gzip(wasm, compression));
+    let packed = |wasm: &[u8]| STANDARD.encode(page_server::gzip(wasm, compression));
     let module = packed(&parts.bindings.wasm);
     let passages = parts.catalogs.iter().filter(|(name, _)| name.starts_with(PASSAGES));
     let texts: BTreeMap<_, _> = parts.texts.iter().chain(passages).collect();

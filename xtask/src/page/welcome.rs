@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 /// The name of the folder, before its hash.
 pub(crate) const FOLDER: &str = "welcome";
 /// The player.
-pub(super) const SCRIPT: &str = "welcome.js";
+pub(crate) const SCRIPT: &str = "welcome.js";
 /// The start of the name of a file with the first screen's texts in one language.
 pub(crate) const WORDS: &str = "words-";
 /// The first words of the keys of those texts. A browser case fails if the first screen needs any other.

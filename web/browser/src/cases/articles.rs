@@ -30,7 +30,7 @@ const ESSAY: &str = "articles/en/how-kafka-keeps-your-data.html";
 const SECOND_OPTION: &str = "#figure-1 label:nth-child(2) > input";
 const FIGURE: &str = "document.getElementById('figure-1')";
 /// The keyframes of the first figure.
-const KEYFRAMES: [&str; 2] = ["*.1.wide.json", "*.1.narrow.json"];
+const KEYFRAMES: [&str; 2] = ["*.1.wide.bin", "*.1.narrow.bin"];
 /// The names of the files that have been requested.
 const REQUESTS: &str = "performance.getEntriesByType('resource').map((it) => it.name).join(' ')";
 
@@ -90,7 +90,8 @@ fn moves(page: &mut Page) -> Result<()> {
     ensure!(page.count(".pause[aria-pressed=true]")? == 1, "the pause button is not pressed");
     let requests = page.js_text(REQUESTS)?;
     ensure!(!requests.contains("kraftscope-worker"), "the simulator has loaded: {requests}");
-    ensure!(!requests.contains(".18.wide.json"), "a figure loads before it is seen: {requests}");
+    let is_requested = |figure: u8| requests.contains(&format!(".{figure}.wide.bin"));
+    ensure!(!(12..=18).any(is_requested), "a figure loads before it is seen: {requests}");
     Ok(())
 }
 
@@ -153,12 +154,12 @@ fn switches_variants(page: &mut Page) -> Result<()> {
 
 fn keeps_the_option(page: &mut Page) -> Result<()> {
     page.expect_console_errors();
-    page.block(&["*.wide.json"])?;
+    page.block(&["*.wide.bin"])?;
     open(page, ESSAY)?;
     page.click_css(SECOND_OPTION)?;
     page.wait_until(&format!("{FIGURE}.querySelector('input').checked"))?;
     wait_for_copies(page, 3)?;
-    downloads::expect_notice(page, "wide.json", Fault::Dropped)?;
+    downloads::expect_notice(page, "wide.bin", Fault::Dropped)?;
     page.block(&[])?;
     downloads::retry(page)?;
     wait_for_copies(page, 1)
