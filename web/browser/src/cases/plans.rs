@@ -272,7 +272,7 @@ fn shows_headlines(page: &mut Page) -> Result<()> {
     ensure!(page.js(HAS_PREMISE)? == false, "the room sees the paragraph");
     page.press(&["t"])?;
     page.wait_until(HAS_PREMISE)?;
-    page.press(&["t", "PageDown", "PageDown", "PageDown", "PageDown"])?;
+    page.press(&["t", "PageDown", "PageDown", "PageDown", "PageDown", "PageDown"])?;
     appears(page, "strip-headline")?;
     appears(page, "present-why")?;
     page.press(&["?"])?;

@@ -72,7 +72,7 @@ fn keeps_clicks(page: &mut Page) -> Result<()> {
     page.click_css("[data-click=course-03-leader-dies]")?;
     page.wait_until("document.querySelector('.prerendered [data-click=lesson]')")?;
     page.js("location.hash = 'lesson=03-leader-dies&card=successor'")?;
-    page.wait_until("document.querySelector('.prerendered')?.textContent.includes('Which replica')")?;
+    page.wait_until("document.querySelector('.prerendered')?.textContent.includes('Which broker')")?;
     let option = page.js_text("document.querySelector('[data-click=answer-1]').lastChild.textContent")?;
     page.click_css("[data-click=answer-1]")?;
     start(page, &host)?;

@@ -94,15 +94,15 @@ mod tests {
     #[test]
     fn two_tabs_keep_each_others_progress() {
         let mut tabs = ["sandbox"; 2].map(TestPage::open);
-        save(&mut tabs[0], "01-partition 1 0,-");
+        save(&mut tabs[0], "01-partition 1 0,-,-");
         save(&mut tabs[1], "02-another-leader 1 done");
-        save(&mut tabs[0], "01-partition 1 0,1 done");
+        save(&mut tabs[0], "01-partition 1 0,-,1 done");
         // The other tab was on its first card, and continues.
-        save(&mut tabs[1], "01-partition 0 0,-");
+        save(&mut tabs[1], "01-partition 0 0,-,-");
         let stored = storage::load(PROGRESS).expect("records");
         assert_eq!(
             stored,
-            "02-another-leader 1 done\n01-partition v3 reading chose=reading:0,log:1 passed= again done"
+            "02-another-leader 1 done\n01-partition v3 reading chose=reading:0,topics:1 passed= again done"
         );
         let states =
             ["01-partition", "02-another-leader", "03-leader-dies"].map(|name| tabs[1].model.state_of(name));

@@ -34,7 +34,7 @@ fn watch(model: &mut Model) -> Vec<String> {
 
 #[test]
 fn a_wrong_answer_plays_to_its_harm_and_one_press_shows_kafkas_choice() {
-    let mut model = open("01-partition", 5);
+    let mut model = open("01-partition", 4);
     let place = model.place();
     model.send(LessonMsg::Answer(0));
     assert_eq!(model.place(), place);
@@ -89,7 +89,7 @@ fn a_story_that_would_give_a_later_answer_away_waits_for_the_ending() {
 
 #[test]
 fn a_student_who_was_right_can_open_the_story_and_returns_to_the_verdict() {
-    let mut model = open("01-partition", 5);
+    let mut model = open("01-partition", 4);
     model.send(LessonMsg::Answer(1));
     model.send(LessonMsg::Skip);
     let before = (model.text(), model.activity.save(&model));
@@ -101,7 +101,7 @@ fn a_student_who_was_right_can_open_the_story_and_returns_to_the_verdict() {
 
 #[test]
 fn a_clicker_leads_a_class_through_its_wrong_vote_to_the_answer() {
-    let mut model = open("01-partition", 5);
+    let mut model = open("01-partition", 4);
     model.send(PresentMsg::Toggle);
     model.send(PresentMsg::Vote(1));
     let mut presses = 0;

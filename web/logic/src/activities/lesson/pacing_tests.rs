@@ -151,9 +151,8 @@ fn every_lesson_waits_for_its_reader_and_explains_each_step_once() {
 fn a_repeated_step_is_shorter_and_has_no_explanation() {
     let lines = CHAPTERS[0].source(Lang::English).lines().filter(|line| !line.starts_with("fold "));
     let mut model = Model::after(LessonMsg::Read(lines.collect::<Vec<_>>().join("\n")));
-    model.send(LessonMsg::Next);
     let mut seen = Vec::new();
-    press(&mut model);
+    answer_first(&mut model);
     watch_all(&mut model, &mut seen);
     let [first, _, second, ..] = seen.as_slice() else { panic!("{seen:?}") };
     assert!(!first.why.is_empty() && second.why.is_empty() && first.kind == second.kind);
