@@ -201,8 +201,7 @@ pub(crate) fn phrases(caption: &Caption) -> Html {
 }
 
 /// What `static/articles/figure.js` needs to step through these figures, as JSON. It leaves out what the script
-/// can read from the page: the captions, the run and the key picture's items of each figure's first variant. A
-/// variant's source and size are enough to simulate and draw it again.
+/// can read from the page: the captions, the run and the key picture's items of each figure's first variant.
 pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
     let mut items = Items::default();
     let mut all = Vec::new();
@@ -213,11 +212,8 @@ pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
             let frames: Vec<_> =
                 strip.pictures.iter().map(|picture| relative(items.frame(picture))).collect();
             let moments: Vec<_> = variant.steps.iter().map(|step| &step.moment).collect();
-            let mut entry =
-                json!({ "source": variant.source, "size": strip.size, "frames": frames, "moments": moments });
-            if variants.is_empty() {
-                entry["source"]["run"] = "".into();
-            } else {
+            let mut entry = json!({ "frames": frames, "moments": moments });
+            if !variants.is_empty() {
                 entry["captions"] = variant.captions().into_string().into();
                 entry["link"] = variant.link.as_str().into();
             }
@@ -232,6 +228,13 @@ pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
         items[number].clear();
     }
     json!({ "figures": all, "items": items }).to_string()
+}
+
+/// For each figure and variant, its run and the size of its wide picture, as JSON. No browser needs them.
+pub(crate) fn sources(figures: &[Figure]) -> String {
+    let source = |variant: &Variant| json!({ "source": variant.source, "size": variant.strips[Layout::Wide as usize].size });
+    let all = figures.iter().map(|figure| Vec::from_iter(figure.variants.iter().map(source)));
+    json!(Vec::from_iter(all)).to_string()
 }
 
 /// A frame with each item's number as the difference from the previous one, which compresses better.

@@ -60,6 +60,8 @@ pub struct Site<'a> {
     pub address: Option<&'a str>,
     /// Whether pages have a preview image.
     pub has_previews: bool,
+    /// Whether `NAME.sources.json` lists what each figure was drawn from, so that its frames can be checked.
+    pub has_sources: bool,
 }
 
 /// The file at this path and those that are generated with it, for a local server. It is empty if there is no such file.
@@ -112,6 +114,9 @@ impl Site<'_> {
             let frames =
                 |layout| (format!("{stem}.{layout}.bin"), figure::frames(&page.body.figures, layout));
             files.extend(Layout::ALL.map(frames));
+        }
+        if self.has_sources {
+            files.insert(format!("{stem}.sources.json"), figure::sources(&page.body.figures));
         }
         let path = |number: usize, layout: Layout| format!("{stem}.{number}.{layout}.bin");
         let mut numbers = 1..=page.body.figures.len();

@@ -10,8 +10,8 @@ use kraftscope_tutorials::ArticleText;
 fn main() -> Result<(), String> {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let files = match args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["all"] => Site { address: None, has_previews: true }.all()?,
-        ["all", address] => Site { address: Some(address), has_previews: true }.all()?,
+        ["all"] => Site { address: None, has_previews: true, has_sources: false }.all()?,
+        ["all", address] => Site { address: Some(address), has_previews: true, has_sources: false }.all()?,
         ["file", path] => files_for(path)?,
         ["welcome", ref sizes @ ..] => welcome_files(sizes)?,
         ["check", path] => return check(path),

@@ -24,7 +24,7 @@ const SOURCES: [&str; 4] = [
     "https://github.com/Vanlightly/kafka-tlaplus",
 ];
 static SITE: LazyLock<Files> = LazyLock::new(|| {
-    Site { address: Some(ADDRESS), has_previews: true }
+    Site { address: Some(ADDRESS), has_previews: true, has_sources: true }
         .all_pages(has_keyframes)
         .expect("the site is generated")
 });
@@ -68,6 +68,12 @@ fn words(html: &str) -> f64 {
 /// A page's frames, with the numbers of their items added up as in `figure.js`.
 fn frames_of(page: &str) -> Value {
     let mut frames: Value = serde_json::from_str(&SITE[&page.replace("html", "wide.bin")]).expect("JSON");
+    let sources: Value = serde_json::from_str(&SITE[&page.replace("html", "sources.json")]).expect("JSON");
+    let variants = list_mut(&mut frames["figures"]).iter_mut().flat_map(list_mut);
+    for (variant, source) in variants.zip(list(&sources).iter().flat_map(list)) {
+        variant["source"] = source["source"].clone();
+        variant["size"] = source["size"].clone();
+    }
     let variants = list_mut(&mut frames["figures"]).iter_mut().flat_map(list_mut);
     for frame in variants.flat_map(|variant| list_mut(&mut variant["frames"])) {
         let mut sum = 0;
