@@ -84,10 +84,10 @@ impl LessonState {
 
     /// Opens the current card, paused. The run is at the card's beginning.
     pub(super) fn begin_card(&mut self, cx: &mut Context) {
-        let Progress { answer, is_waived, solved, knob, has_found, .. } = *self.progress();
+        let Progress { answer, is_waived, solved, knob, .. } = *self.progress();
         // Outside a presentation, a card that starts again asks its unanswered question.
         let is_waived = is_waived && cx.presentation.is_on;
-        *self.progress_mut() = Progress { answer, is_waived, solved, knob, has_found, ..Progress::default() };
+        *self.progress_mut() = Progress { answer, is_waived, solved, knob, ..Progress::default() };
         self.measure_knob();
         self.payoff_until = None;
         self.met_since = None;

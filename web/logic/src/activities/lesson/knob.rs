@@ -26,6 +26,11 @@ impl LessonState {
         Some(self.progress().knob.filter(|position| *position < knob.positions.len()).unwrap_or(knob.start))
     }
 
+    /// Whether the student has turned the knob to the position that the card asks for.
+    pub fn is_knob_found(&self) -> bool {
+        self.now().knob.as_ref().is_some_and(|knob| self.progress().knob == Some(knob.goal))
+    }
+
     /// The result at that position.
     pub fn knob_result(&self) -> Option<&KnobResult> {
         self.knob_results.get(self.knob_position()?)
@@ -66,13 +71,10 @@ impl LessonState {
     }
 
     pub(super) fn turn_knob(&mut self, cx: &mut Context, position: usize) {
-        let Some(knob) = self.now().knob.as_ref().filter(|knob| position < knob.positions.len()) else {
+        if self.now().knob.as_ref().is_none_or(|knob| position >= knob.positions.len()) {
             return;
-        };
-        let is_goal = position == knob.goal;
-        let progress = self.progress_mut();
-        progress.knob = Some(position);
-        progress.has_found |= is_goal;
+        }
+        self.progress_mut().knob = Some(position);
         match self.opening() {
             Ok(history) => cx.session = Session::of(history),
             Err(what) => return cx.notify(Notice::refusal(what)),
@@ -115,15 +117,15 @@ mod tests {
     }
 
     #[test]
-    fn the_position_to_find_stays_found_and_earns_no_point() {
+    fn only_the_position_to_find_counts_as_found_and_it_earns_no_point() {
         let mut model = at_knob();
         let record = state(&model).record();
         let goal = state(&model).now().knob.as_ref().expect("a knob").goal;
-        assert!(!state(&model).progress().has_found);
+        assert!(!state(&model).is_knob_found());
         for position in [goal, 0, 99] {
             model.send(LessonMsg::Turn(position));
+            assert_eq!(state(&model).is_knob_found(), position == goal);
         }
-        assert!(state(&model).progress().has_found);
         assert_eq!((state(&model).knob_position(), state(&model).record()), (Some(0), record));
     }
 

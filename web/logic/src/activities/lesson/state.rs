@@ -30,9 +30,6 @@ pub struct Progress {
     /// The position to which the card's knob was moved.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub knob: Option<usize>,
-    /// The knob has been at the position to find.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub has_found: bool,
     /// The script was started.
     pub ran: bool,
     /// The goal was reached.

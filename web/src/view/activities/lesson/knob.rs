@@ -11,8 +11,10 @@ use yew::prelude::*;
 
 /// The stage, above the knob of the open card if it has one. In Present mode, the knob is in the strip.
 pub(crate) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
-    let state = model.activity.lesson().filter(|_| !model.presentation.is_on);
-    let Some(panel) = state.and_then(|state| panel(model.lang, state, send)) else {
+    if model.presentation.is_on {
+        return stage;
+    }
+    let Some(panel) = model.activity.lesson().and_then(|state| panel(model.lang, state, send)) else {
         return stage;
     };
     html! { <div class="knob-frame">{ stage }{ panel }</div> }
@@ -55,7 +57,7 @@ fn gauge(GaugeReading { label, text, share }: GaugeReading) -> Html {
 /// What the student is asked to find.
 pub(super) fn task(lang: Lang, state: &LessonState) -> Option<Html> {
     let knob = state.now().knob.as_ref()?;
-    let is_found = state.progress().has_found;
+    let is_found = state.is_knob_found();
     Some(html! {
         <div class="goal" data-testid="knob-task" data-reached={is_found.to_string()}>
             <p><b>{ tr(lang, if is_found { "lesson.knob.found" } else { "lesson.knob.find" }) }</b>{ " " }{ runs(&knob.task) }</p>
