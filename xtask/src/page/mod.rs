@@ -145,14 +145,21 @@ fn texts(index: &Index) -> Result<BTreeMap<String, String>> {
         let folder = shell::root().join(from);
         for path in shell::files_below(&folder) {
             let name = format!("{to}/{}", inside(&path, &folder));
-            let text =
-                if name.starts_with("later/") { linker::link(&name)?.module() } else { shell::read(&path)? };
+            let text = match to {
+                "later" => linker::link(&name)?.module(),
+                "i18n" => without_spaces(&shell::read(&path)?).with_context(|| path.display().to_string())?,
+                _ => shell::read(&path)?,
+            };
             texts.insert(name, text);
         }
     }
     texts.retain(|path, _| !crate::articles::is_solution(path));
     texts.insert(rules::FILE.to_owned(), rules::functions()?);
     Ok(texts)
+}
+
+fn without_spaces(json: &str) -> Result<String> {
+    Ok(serde_json::from_str::<serde_json::Value>(json)?.to_string())
 }
 
 /// The purpose of a directory bundle.
