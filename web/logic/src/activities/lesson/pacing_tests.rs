@@ -154,7 +154,7 @@ fn a_repeated_step_is_shorter_and_has_no_explanation() {
     let mut seen = Vec::new();
     answer_first(&mut model);
     watch_all(&mut model, &mut seen);
-    let [first, _, second, ..] = seen.as_slice() else { panic!("{seen:?}") };
+    let [first, _, _, _, second, ..] = seen.as_slice() else { panic!("{seen:?}") };
     assert!(!first.why.is_empty() && second.why.is_empty() && first.kind == second.kind);
     assert!(second.phases.iter().sum::<f64>() < first.phases.iter().sum::<f64>() / 3.0, "{seen:?}");
     model.send(TimeMsg::Play);
