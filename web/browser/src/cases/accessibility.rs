@@ -109,7 +109,7 @@ fn in_lessons(page: &mut Page) -> Result<()> {
         // They are paused, or they could end before they are skipped.
         (
             "answer",
-            "await click('answer-0'); document.querySelector('[data-testid=lesson-run]')?.click(); k.pause()"
+            "await click('answer-1'); document.querySelector('[data-testid=lesson-run]')?.click(); k.pause()"
                 .to_owned(),
         ),
         ("verdict", click("lesson-skip")),

@@ -166,7 +166,9 @@ fn marks_english(page: &mut Page) -> Result<()> {
 fn is_silent(page: &mut Page) -> Result<()> {
     page.reset()?;
     page.open("?newcomer")?;
-    page.observe("kraftscope.at().beat?.kind === 'commit'", || page.press(&["Tab"]))?;
+    let acknowledged = "kraftscope.view().producers[0].acknowledged";
+    let before = page.js_number(acknowledged)?;
+    page.observe(&format!("{acknowledged} > {before}"), || page.press(&["Tab"]))?;
     ensure!(page.js_text("aloud.textContent")?.is_empty(), "the first screen speaks by itself");
     page.observe("aloud.textContent.includes('crashes')", || page.click("welcome-act"))
 }

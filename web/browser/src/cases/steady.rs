@@ -48,7 +48,10 @@ fn holds_still(page: &mut Page) -> Result<()> {
         for screen in ["sandbox", "question", "challenge"] {
             show(page, screen)?;
             if screen == "question" {
-                page.run("document.querySelector('.answer').click(); kraftscope.pause()", &[])?;
+                page.run(
+                    "document.querySelector('[data-testid=answer-0]').click(); kraftscope.pause()",
+                    &[],
+                )?;
                 page.wait_until("!document.querySelector('.answer:not([aria-disabled=true])')")?;
             } else {
                 page.run("kraftscope.scene('partition orders-0'); kraftscope.act('crash broker-3')", &[])?;
