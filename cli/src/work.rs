@@ -65,7 +65,7 @@ pub(crate) fn finish_script(
 ) -> Result<(), ScenarioError> {
     progress::begin("simulating");
     let mut forecast = Forecast::default();
-    let mut previous = history.event();
+    let mut previous = history.end();
     while !script.go_on(history, SLICE_EVENTS)? {
         let until = script.undisturbed_until();
         let is_long = history.end().0 + history.note_count() > MAX_COMPLETE_ENTRIES;
@@ -74,11 +74,11 @@ pub(crate) fn finish_script(
         if is_long {
             history.set_retention(retention);
         }
-        previous = history.event();
+        previous = history.end();
         let now = history.now();
         let end = script.earliest_end(now);
         let share = if now < end { format!(" of {end} ({}%)", 100 * now.0 / end.0) } else { String::new() };
-        progress::detail(format!("event {previous}, at {now}{share}"));
+        progress::detail(format!("event {}, at {now}{share}", history.event()));
     }
     Ok(())
 }
