@@ -85,4 +85,4 @@ pub use contract::{alarms, node, note, wire};
 pub use settings::{config, release, switches};
 pub use stored::{directories, epochs, gaps, log, log_config, record, segments, sizes, voters, znode};
 pub(crate) use values::hint;
-pub use values::{digest, id, mode, normalise, quorum, rng, sequence, short, sort, time};
+pub use values::{digest, id, mode, normalise, partition_map, quorum, rng, sequence, short, sort, time};

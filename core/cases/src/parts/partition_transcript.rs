@@ -5,7 +5,6 @@
 
 use super::data_messages;
 use crate::harness::BrokerHarness;
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
@@ -111,7 +110,7 @@ impl Transcript {
         }
         replica.log.flush();
         replica.checkpointed_hw = Offset(hw);
-        let disk = ReplicaDisk { replicas: BTreeMap::from([(TP, replica)]), ..ReplicaDisk::default() };
+        let disk = ReplicaDisk { replicas: [(TP, replica)].into_iter().collect(), ..ReplicaDisk::default() };
         let mut hosted = Transcript {
             harness: BrokerHarness {
                 image: image_of(registration),

@@ -4,7 +4,6 @@ use super::quorum_transcript::MAX_APPEND_RECORDS;
 use super::{Component, Part};
 use crate::command::{Command, Verb, at_most, number, small, span};
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -85,13 +84,15 @@ impl Part for ProducerStatePart {
 
 impl ProducerStatePart {
     fn new() -> ProducerStatePart {
-        let disk =
-            ReplicaDisk { replicas: BTreeMap::from([(TP, ReplicaLog::default())]), ..ReplicaDisk::default() };
+        let disk = ReplicaDisk {
+            replicas: [(TP, ReplicaLog::default())].into_iter().collect(),
+            ..ReplicaDisk::default()
+        };
         ProducerStatePart { disk, now: Time(1_000_000) }
     }
 
     fn replica(&mut self) -> &mut ReplicaLog {
-        self.disk.replicas.entry(TP).or_default()
+        self.disk.replicas.get_or_insert_with(TP, ReplicaLog::default)
     }
 
     fn append(&mut self, command: &Command<'_>) -> Result<String, String> {

@@ -18,10 +18,11 @@ use super::transaction::TransactionManager;
 use crate::config::Settings;
 use crate::id::{NodeId, TopicId, TopicPartition};
 use crate::node::Out;
+use crate::partition_map::PartitionMap;
 use crate::record::Record;
 use crate::short::{ShortMap, ShortSet};
 use crate::time::Time;
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::{BTreeSet, VecDeque};
 use alloc::vec::Vec;
 use serde::Serialize;
 
@@ -29,7 +30,7 @@ use serde::Serialize;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct RecordAccumulator {
     /// The batches of each partition, in send order.
-    pub queues: BTreeMap<TopicPartition, VecDeque<Batch>>,
+    pub queues: PartitionMap<VecDeque<Batch>>,
     /// The sticky partitioner of each topic.
     pub partitioners: ShortMap<TopicId, BuiltInPartitioner>,
     /// For each broker, the last partition with a batch that a drain visited. The next drain starts there
@@ -112,7 +113,7 @@ impl RecordAccumulator {
         settings: &Settings,
         now: Time,
     ) -> (u32, u32) {
-        let queue = self.queues.entry(partition).or_default();
+        let queue = self.queues.get_or_insert_with(partition, VecDeque::new);
         let size = record.size.unwrap_or(1);
         if let Some(batch) = queue.back_mut()
             && let count @ 1.. = batch.capacity_for(size, settings.batch_records).min(record.count)
@@ -212,15 +213,13 @@ impl RecordAccumulator {
     /// Updates the load statistics of each topic that has a queue for every partition (KIP-794).
     fn update_load_stats(&mut self, metadata: &Metadata, settings: &Settings) {
         for (&topic, sticky) in &mut self.partitioners {
-            let first = TopicPartition { topic, partition: 0 };
-            let last = TopicPartition { topic, partition: u16::MAX };
-            let queues = self.queues.range(first..=last);
-            let all = queues.clone().count() as u32;
+            let queues = self.queues.of_topic(topic);
+            let all = queues.len() as u32;
             let weighs = settings.partitioner_adaptive_partitioning_enable
                 && all >= u32::from(metadata.partition_count(topic));
             sticky.load = None;
             if weighs {
-                let led = queues.filter(|&(&partition, _)| metadata.leader(partition).is_some());
+                let led = queues.iter().filter(|(partition, _)| metadata.leader(*partition).is_some());
                 let mut lengths = Vec::with_capacity(all as usize);
                 lengths.extend(led.map(|(partition, queue)| (partition.partition, queue.len() as u32)));
                 sticky.load = LoadStats::of(lengths.iter().copied(), all);
@@ -290,7 +289,7 @@ impl RecordAccumulator {
     /// Returns a failed batch to the front of its queue, after any batches with lower sequence numbers (`reenqueue`,
     /// `insertInSequenceOrder`).
     pub(crate) fn reenqueue(&mut self, batch: Batch) {
-        let queue = self.queues.entry(batch.partition).or_default();
+        let queue = self.queues.get_or_insert_with(batch.partition, VecDeque::new);
         let comes_before = |other: &&Batch| other.has_sequence() && other.base_sequence < batch.base_sequence;
         let place = if batch.has_sequence() { queue.iter().take_while(comes_before).count() } else { 0 };
         queue.insert(place, batch);

@@ -20,6 +20,7 @@ use crate::config::{IsolationLevel, Settings};
 use crate::id::{Correlation, NodeId, NodeList, Offset, Text, TopicPartition};
 use crate::node::{Command, CommandResult, Input, Out, Timer};
 use crate::note::Note;
+use crate::partition_map::PartitionMap;
 use crate::record::{Entry, Record};
 use crate::short::ShortMap;
 use crate::time::Time;
@@ -27,7 +28,6 @@ use crate::wire::{
     AbortedTransaction, Envelope, ErrorCode, FetchPartition, FetchRequest, FetchResponse, Fetched,
     FetchedPartition, Fetcher, Message, ServerAssignor, Strategy,
 };
-use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use serde::Serialize;
@@ -81,7 +81,7 @@ pub struct Consumer {
     /// Connections and metadata.
     pub network: NetworkClient,
     /// The position in each partition.
-    pub positions: BTreeMap<TopicPartition, Position>,
+    pub positions: PartitionMap<Position>,
     /// In-flight fetches.
     pub fetches: Vec<FetchInFlight>,
     /// In-flight offset lookups.
@@ -120,7 +120,7 @@ impl Consumer {
             network: NetworkClient::new(bootstrap, spec.topics.clone()),
             membership: spec.group.map(Membership::new),
             spec,
-            positions: BTreeMap::new(),
+            positions: PartitionMap::default(),
             fetches: Vec::new(),
             lookups: Vec::new(),
             validations: Vec::new(),
@@ -240,7 +240,7 @@ impl Consumer {
             for (partition, _) in metadata.partitions_of(topic) {
                 let first =
                     || Consumer::first_position(partition, self.settings.first_offset_reset(false), out);
-                self.positions.entry(partition).or_insert_with(first);
+                self.positions.get_or_insert_with(partition, first);
             }
         }
         if metadata.knows_deleted() {
@@ -260,7 +260,7 @@ impl Consumer {
         let bit = |node: NodeId| 1_u64.checked_shl(node.0.into()).unwrap_or(0);
         let busy = self.fetches.iter().fold(0, |busy, fetch| busy | bit(fetch.node));
         let metadata = &mut self.network.metadata;
-        for (&partition, position) in &mut self.positions {
+        for (&partition, position) in self.positions.iter_mut() {
             let is_paused = self.pace.has_buffered(partition) || revoking.contains(&partition);
             if is_paused {
                 continue;
@@ -333,8 +333,11 @@ impl Consumer {
             return;
         };
         let fetch = self.fetches.remove(index);
+        // A response has the order of its request, so each search usually ends at once.
+        let mut rest = fetch.partitions.iter();
         for fetched in response.partitions {
-            let asked = fetch.partitions.iter().find(|(partition, _)| *partition == fetched.partition);
+            let is_asked = |(partition, _): &&(TopicPartition, Offset)| *partition == fetched.partition;
+            let asked = rest.find(is_asked).or_else(|| fetch.partitions.iter().find(is_asked));
             let Some(&(partition, offset)) = asked else { continue };
             let still_there = self
                 .positions
@@ -433,6 +436,9 @@ impl Consumer {
         position.offset_epoch = entries.last().map(|entry| entry.epoch).or(position.offset_epoch);
         position.consumed += count;
         self.consumed += count;
+        if self.last_step.len() == before {
+            return;
+        }
         let kept = self.last_records.len();
         let newest_first = self.last_step[before..].iter().rev().flat_map(|series| series.each().rev());
         self.last_records.extend(newest_first.take(MAX_RECENT_RECORDS));

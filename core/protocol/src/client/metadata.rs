@@ -11,10 +11,10 @@ use crate::config::Settings;
 use crate::id::{LeaderEpoch, NodeId, NodeList, NodeVec, Text, TopicId, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
+use crate::partition_map::PartitionMap;
 use crate::short::ShortMap;
 use crate::time::Time;
 use crate::wire::{LeaderHint, MetadataResponse, PartitionMetadata};
-use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use serde::Serialize;
@@ -36,7 +36,7 @@ pub struct Metadata {
     /// Topic names by id.
     pub topics: Arc<ShortMap<TopicId, Text>>,
     /// The leader of each partition.
-    pub partitions: Arc<BTreeMap<TopicPartition, LeaderAndEpoch>>,
+    pub partitions: Arc<PartitionMap<LeaderAndEpoch>>,
     /// The topics that this client uses. It keeps refreshing while any of them is missing or leaderless.
     pub wanted: Vec<Text>,
     /// Incremented whenever a leader or leader epoch changes (`updateVersion`).
@@ -83,13 +83,7 @@ impl Metadata {
 
     /// The number of partitions in `topic`; 0 if unknown.
     pub fn partition_count(&self, topic: TopicId) -> u16 {
-        // A producer asks for every record, and counting 60 partitions takes a seventh of its time. Most clusters have
-        // only one topic.
-        let is_of_topic = |end: Option<(&TopicPartition, _)>| end.is_some_and(|(id, _)| id.topic == topic);
-        if is_of_topic(self.partitions.first_key_value()) && is_of_topic(self.partitions.last_key_value()) {
-            return self.partitions.len() as u16;
-        }
-        self.partitions_of(topic).count() as u16
+        self.partitions.of_topic(topic).len() as u16
     }
 
     /// The partitions of `topic`, including leaderless ones.
@@ -97,9 +91,7 @@ impl Metadata {
         &self,
         topic: TopicId,
     ) -> impl Iterator<Item = (TopicPartition, LeaderAndEpoch)> + '_ {
-        let first = TopicPartition { topic, partition: 0 };
-        let last = TopicPartition { topic, partition: u16::MAX };
-        self.partitions.range(first..=last).map(|(&partition, &known)| (partition, known))
+        self.partitions.of_topic(topic).iter().copied()
     }
 
     /// Looks up a topic by name.

@@ -56,7 +56,7 @@ impl Consumer {
         }
         self.metadata_seen = metadata.version;
         let detects = self.settings.features.consumer_detects_truncation;
-        for (partition, position) in &mut self.positions {
+        for (partition, position) in self.positions.iter_mut() {
             if let Some(&known) = metadata.partitions.get(partition) {
                 position.maybe_validate(known, detects);
             }

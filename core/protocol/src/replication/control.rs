@@ -94,7 +94,7 @@ impl ReplicaManager {
                 self.make_follower(image, info.partition, &info.registration(), out);
                 self.remember_controller(info);
             } else {
-                self.disk.replicas.entry(info.partition).or_default();
+                self.disk.replicas.get_or_insert_with(info.partition, Default::default);
             }
         }
         self.complete_deletes(image, out);

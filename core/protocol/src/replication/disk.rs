@@ -16,11 +16,11 @@ use crate::epochs::{EpochEnd, LeaderEpochCache};
 use crate::id::{LeaderEpoch, Offset, TopicPartition};
 use crate::log::Log;
 use crate::node::Loss;
+use crate::partition_map::PartitionMap;
 use crate::record::{Entry, Record, RecordAttributes};
 use crate::segments::Segments;
 use crate::time::Time;
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use serde::Serialize;
@@ -29,7 +29,7 @@ use serde::Serialize;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ReplicaDisk {
     /// One log per hosted replica.
-    pub replicas: BTreeMap<TopicPartition, ReplicaLog>,
+    pub replicas: PartitionMap<ReplicaLog>,
     /// The directories in `log.dirs`. Empty means a single directory that is healthy and has no size limit.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dirs: Vec<LogDir>,

@@ -9,9 +9,8 @@
 use super::partition::Partition;
 use crate::hint::Hint;
 use crate::id::TopicPartition;
+use crate::partition_map::PartitionMap;
 use crate::short::ShortSet;
-use alloc::collections::BTreeMap;
-use alloc::collections::btree_map::Entry;
 use core::ops::Deref;
 use serde::Serialize;
 
@@ -19,7 +18,7 @@ use serde::Serialize;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub(super) struct HostedPartitions {
-    all: BTreeMap<TopicPartition, Partition>,
+    all: PartitionMap<Partition>,
     #[serde(skip)]
     touched: Hint<Touched>,
 }
@@ -32,7 +31,7 @@ struct Touched {
 }
 
 impl Deref for HostedPartitions {
-    type Target = BTreeMap<TopicPartition, Partition>;
+    type Target = PartitionMap<Partition>;
 
     fn deref(&self) -> &Self::Target {
         &self.all
@@ -40,7 +39,7 @@ impl Deref for HostedPartitions {
 }
 
 impl HostedPartitions {
-    pub(super) const fn all(&self) -> &BTreeMap<TopicPartition, Partition> {
+    pub(super) const fn all(&self) -> &PartitionMap<Partition> {
         &self.all
     }
 
@@ -54,9 +53,13 @@ impl HostedPartitions {
         self.all.get_mut(&id)
     }
 
-    pub(super) fn entry(&mut self, id: TopicPartition) -> Entry<'_, TopicPartition, Partition> {
+    pub(super) fn get_or_insert_with(
+        &mut self,
+        id: TopicPartition,
+        new: impl FnOnce() -> Partition,
+    ) -> &mut Partition {
         self.touch_all();
-        self.all.entry(id)
+        self.all.get_or_insert_with(id, new)
     }
 
     pub(super) fn insert(&mut self, id: TopicPartition, partition: Partition) {

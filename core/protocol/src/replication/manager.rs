@@ -24,11 +24,12 @@ use crate::id::{BrokerEpoch, Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::mode::MetadataPlane;
 use crate::node::{Out, Subsystem, Timer};
+use crate::partition_map::PartitionMap;
 use crate::short::ShortMap;
 use crate::time::Time;
 use crate::wire::{Envelope, Message};
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use serde::Serialize;
@@ -148,7 +149,7 @@ impl ReplicaManager {
     }
 
     /// The hosted partitions.
-    pub const fn partitions(&self) -> &BTreeMap<TopicPartition, Partition> {
+    pub const fn partitions(&self) -> &PartitionMap<Partition> {
         self.partitions.all()
     }
 

@@ -93,9 +93,9 @@ impl ReplicaManager {
         }
         self.leave_fetcher(id);
         let features = &self.settings.features;
-        let replica = self.disk.replicas.entry(id).or_default();
+        let replica = self.disk.replicas.get_or_insert_with(id, Default::default);
         let partition =
-            self.partitions.entry(id).or_insert_with(|| Partition::hosted(registration, replica, features));
+            self.partitions.get_or_insert_with(id, || Partition::hosted(registration, replica, features));
         partition.maybe_abandon_bootstrap(replica);
         partition.make_leader(registration, new_epoch, features, self.me, replica, now);
         if new_epoch {
@@ -136,9 +136,9 @@ impl ReplicaManager {
             self.leave_fetcher(id);
         }
         let features = &self.settings.features;
-        let replica = self.disk.replicas.entry(id).or_default();
+        let replica = self.disk.replicas.get_or_insert_with(id, Default::default);
         let partition =
-            self.partitions.entry(id).or_insert_with(|| Partition::hosted(registration, replica, features));
+            self.partitions.get_or_insert_with(id, || Partition::hosted(registration, replica, features));
         partition.make_follower(registration);
         if !new_epoch {
             return;

@@ -25,6 +25,7 @@ pub struct LogOverrides([Option<u64>; COUNT]);
 
 impl LogOverrides {
     /// The topic's override for `key`.
+    #[inline(always)]
     pub fn get(&self, key: TopicConfig) -> Option<u64> {
         self.0.get(key.place()?).copied().flatten()
     }
@@ -41,6 +42,14 @@ impl LogOverrides {
         TopicConfig::LOG_SETTINGS.into_iter().filter_map(|key| Some((key, self.get(key)?)))
     }
 }
+
+const _: () = {
+    let mut index = 0;
+    while index < COUNT {
+        assert!(matches!(TopicConfig::LOG_SETTINGS[index].place(), Some(place) if place == index));
+        index += 1;
+    }
+};
 
 impl TopicConfig {
     /// The log settings.
@@ -71,8 +80,10 @@ impl TopicConfig {
         value == TopicConfig::UNSET
     }
 
-    fn place(self) -> Option<usize> {
-        TopicConfig::LOG_SETTINGS.iter().position(|&key| key == self)
+    /// The index in [`TopicConfig::LOG_SETTINGS`], which has the order of the variants.
+    #[inline(always)]
+    const fn place(self) -> Option<usize> {
+        (self as usize).checked_sub(TopicConfig::LOG_SETTINGS[0] as usize)
     }
 
     /// Kafka's topic-level key and the key of the broker default (`ServerTopicConfigSynonyms`). `remote.storage.enable`

@@ -5,6 +5,7 @@ pub(crate) mod hint;
 pub mod id;
 pub mod mode;
 pub mod normalise;
+pub mod partition_map;
 pub mod quorum;
 pub mod rng;
 pub mod sequence;

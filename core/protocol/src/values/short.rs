@@ -15,7 +15,7 @@ use serde::{Serialize, Serializer};
 /// A small map, sorted by key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ShortMap<K, V> {
-    entries: Vec<(K, V)>,
+    pub(super) entries: Vec<(K, V)>,
 }
 
 impl<K, V> Default for ShortMap<K, V> {
@@ -47,7 +47,7 @@ impl<K, V> ShortMap<K, V> {
 
     /// Iterates over the entries in key order.
     pub fn iter(&self) -> Iter<'_, K, V> {
-        self.entries.iter().map(|(key, value)| (key, value))
+        Iter(self.entries.iter())
     }
 
     /// Iterates over the entries in key order, with mutable values.
@@ -82,6 +82,7 @@ impl<K, V> ShortMap<K, V> {
 }
 
 impl<K: Ord, V> ShortMap<K, V> {
+    #[inline]
     fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
@@ -173,7 +174,35 @@ impl<'a, K: Ord, V> Entry<'a, K, V> {
 }
 
 /// An iterator over a map's entries in key order.
-pub type Iter<'a, K, V> = core::iter::Map<slice::Iter<'a, (K, V)>, fn(&'a (K, V)) -> (&'a K, &'a V)>;
+#[derive(Debug)]
+pub struct Iter<'a, K, V>(slice::Iter<'a, (K, V)>);
+
+impl<K, V> Clone for Iter<'_, K, V> {
+    fn clone(&self) -> Self {
+        Iter(self.0.clone())
+    }
+}
+
+impl<'a, K, V> Iterator for Iter<'a, K, V> {
+    type Item = (&'a K, &'a V);
+
+    #[inline(always)]
+    fn next(&mut self) -> Option<Self::Item> {
+        self.0.next().map(|(key, value)| (key, value))
+    }
+
+    fn size_hint(&self) -> (usize, Option<usize>) {
+        self.0.size_hint()
+    }
+}
+
+impl<K, V> DoubleEndedIterator for Iter<'_, K, V> {
+    fn next_back(&mut self) -> Option<Self::Item> {
+        self.0.next_back().map(|(key, value)| (key, value))
+    }
+}
+
+impl<K, V> ExactSizeIterator for Iter<'_, K, V> {}
 
 impl<'a, K, V> IntoIterator for &'a ShortMap<K, V> {
     type Item = (&'a K, &'a V);

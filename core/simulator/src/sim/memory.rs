@@ -48,7 +48,7 @@ impl Sim {
                 Some(Process::Broker(broker)) => &mut broker.replicas.disk,
                 _ => &mut slot.disk.replicas,
             };
-            for (&id, replica) in &mut disk.replicas {
+            for (&id, replica) in disk.replicas.iter_mut() {
                 match known.get(&id) {
                     Some(log) => replica.log.share_with(log),
                     None => drop(known.insert(id, replica.log.clone())),

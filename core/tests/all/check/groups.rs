@@ -35,7 +35,7 @@ fn assigned(harness: &mut Harness, consumer: NodeId) -> Vec<&'static str> {
 /// The consumer learns that its group has committed this offset and resumes there.
 fn begins(harness: &mut Harness, consumer: NodeId, offset: Offset) -> Vec<&'static str> {
     let member = member(harness, consumer);
-    member.positions.entry(ORDERS).or_default().seek(offset, None);
+    member.positions.get_or_insert_with(ORDERS, Default::default).seek(offset, None);
     if let Some(membership) = &mut member.membership {
         membership.committed.insert(ORDERS, offset);
     }

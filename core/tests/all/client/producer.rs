@@ -504,7 +504,7 @@ fn the_state_is_plain_data() {
 /// Adds a batch directly to the accumulator, and wakes the sender.
 fn push_batch(harness: &mut Harness<Producer>, created: Time) {
     let batch = Batch::new(orders(0), Record::new(text(""), NodeId::producer(1), 0), created);
-    harness.client.accumulator.queues.entry(orders(0)).or_default().push_back(batch);
+    harness.client.accumulator.queues.get_or_insert_with(orders(0), Default::default).push_back(batch);
     harness.input(Input::Fire(Timer::ProducerSend));
 }
 

@@ -612,5 +612,5 @@ pub(super) fn disk_with(epochs: &[(u32, u32)], hw: u64) -> ReplicaDisk {
     }
     replica.log.flush();
     replica.checkpointed_hw = Offset(hw);
-    ReplicaDisk { replicas: BTreeMap::from([(TP, replica)]), ..ReplicaDisk::default() }
+    ReplicaDisk { replicas: [(TP, replica)].into_iter().collect(), ..ReplicaDisk::default() }
 }

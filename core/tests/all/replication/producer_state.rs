@@ -140,7 +140,7 @@ fn a_restart_after_a_crash_replays_the_log() {
 
 fn restarted(clean: bool) -> ReplicaDisk {
     let mut disk = ReplicaDisk::default();
-    let log = disk.replicas.entry(Default::default()).or_default();
+    let log = disk.replicas.get_or_insert_with(Default::default(), Default::default);
     for batch in 0..3 {
         replicate(log, producer(1, 0), batch, 1);
     }
@@ -157,7 +157,7 @@ fn restarted(clean: bool) -> ReplicaDisk {
 #[test]
 fn a_power_loss_drops_whole_batches() {
     let mut disk = ReplicaDisk::default();
-    let log = disk.replicas.entry(Default::default()).or_default();
+    let log = disk.replicas.get_or_insert_with(Default::default(), Default::default);
     replicate(log, producer(1, 0), 0, 4);
     replicate(log, producer(1, 0), 4, 4);
     assert_eq!(disk.crash(Loss::AtMost(1)), 4);

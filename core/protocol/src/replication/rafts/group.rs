@@ -47,7 +47,7 @@ impl ReplicaManager {
         let Some(rafts) = self.rafts.as_mut().filter(|rafts| !rafts.groups.contains_key(&id)) else { return };
         let group = RaftGroup::new(self.me, members, rafts.options);
         rafts.groups.insert(id, group);
-        let replica = self.disk.replicas.entry(id).or_default();
+        let replica = self.disk.replicas.get_or_insert_with(id, Default::default);
         let role = Role::Follower(Following { leader: None, fetch: FetchState::Idle, asked: None });
         let partition = Partition {
             leader_epoch: replica.vote.epoch,

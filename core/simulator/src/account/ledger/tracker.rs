@@ -103,7 +103,7 @@ impl LedgerTracker {
 
     fn check_disk(&mut self, sim: &Sim, broker: NodeId, notes: &[Note], at: Position) {
         let Some(logs) = sim.world().slot(broker).map(|slot| &slot.logs().replicas) else { return };
-        let hosted = (logs.len(), logs.last_key_value().map(|(partition, _)| *partition));
+        let hosted = (logs.len(), logs.keys().next_back().copied());
         let has_other_logs = self.hosted.insert(broker, hosted) != Some(hosted);
         let cause = notes.iter().find_map(|note| match note {
             Note::Crashed { lost: 1.., .. } => Some(HarmCause::PowerFailure { broker }),

@@ -74,7 +74,7 @@ fn agree(one: &DataLog, other: &DataLog, end: u64) -> bool {
 /// This broker's replica of the only partition.
 fn partition(member: &Member) -> Option<(TopicPartition, &Partition, &DataLog)> {
     let broker = member.broker()?;
-    let (&id, partition) = broker.replicas.partitions().first_key_value()?;
+    let (&id, partition) = broker.replicas.partitions().iter().next()?;
     let log = &broker.replicas.disk.replicas.get(&id)?.log;
     Some((id, partition, log))
 }
@@ -113,7 +113,7 @@ pub(super) fn of_step(before: &Member, after: &Member, notes: &[Note], settings:
             .all(|id| leader.follower(id).and_then(|follower| follower.leo).is_some_and(|leo| leo >= is.hw));
         let broker = after.broker();
         let min_isr = broker.and_then(|broker| {
-            let (&id, _) = broker.replicas.partitions().first_key_value()?;
+            let (&id, _) = broker.replicas.partitions().iter().next()?;
             Some(broker.image.effective_min_isr(id, settings))
         });
         let enough = !settings.features.strict_min_isr
