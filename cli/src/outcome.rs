@@ -3,7 +3,7 @@
 use crate::progress;
 use kraftscope_core::account::{Account, HORIZON, Interval, Lane, PartitionTimeline, Timeline};
 use kraftscope_core::beats::{self, Position, Subject};
-use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, Replay, Retention};
+use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
 use kraftscope_words::Lang;
@@ -18,9 +18,13 @@ pub(crate) fn print(mut history: History, subject: Subject, is_json: bool) -> Re
         .zip(actions.iter().map(beats::end_of).max())
         .ok_or("--outcome needs a script with an action, such as 'crash broker-1'")?;
     let start = Position { event: StepId(first.event.0 - 1), time: first.time };
-    progress::begin("finding the outcome");
+    // Running on, settling and the account each take about one pass over the run.
+    progress::begin_counted("finding the outcome", 3);
     let end = history.now().max(last_effect + HORIZON);
-    let is_final = history.run_to(end, MAX_EVENTS_PER_LINE) && is_final(history.clone());
+    let has_ended = history.run_to(end, MAX_EVENTS_PER_LINE);
+    progress::advance();
+    let is_final = has_ended && is_final(history.clone());
+    progress::advance();
     if is_json {
         outln!("{}", to_json(&history, start, subject, is_final));
         return Ok(());
@@ -39,13 +43,10 @@ pub(crate) fn print(mut history: History, subject: Subject, is_json: bool) -> Re
 /// Whether the timeouts that are still pending harm no record, and change no state or role.
 fn is_final(mut history: History) -> bool {
     let end = Position::of(&history);
-    let before = Replay::near(&history, end.event).into_sim();
-    // Settling looks for a lull between all notes, including routine ones.
-    history.set_retention(Retention::Everything);
     if !beats::settle(&mut history, MAX_EVENTS_PER_LINE) {
         return false;
     }
-    let rest = Account::new(&history, end).with_before(before);
+    let rest = Account::replayed(&history, end);
     let is_steady = |own: &PartitionTimeline| {
         let mut lanes = own.writes.iter().map(|(_, lane)| lane).chain(own.reads.iter().map(|(_, lane)| lane));
         own.leader.len() <= 1 && own.isr.len() <= 1 && lanes.all(|lane| lane.outline().len() <= 1)

@@ -127,10 +127,14 @@ impl<'a> Account<'a> {
         Account { history, start, before: OnceCell::new(), ledger: OnceCell::new(), course: OnceCell::new() }
     }
 
-    /// Saves a replay, if the caller has kept the cluster just after the start's event.
-    #[must_use]
-    pub fn with_before(self, before: Sim) -> Account<'a> {
-        Account { before: OnceCell::from(before), ..self }
+    /// The same, for a caller that needs both the ledger and the timeline. One replay finds both.
+    pub fn replayed(history: &'a History, start: Position) -> Account<'a> {
+        let mut account = Account::new(history, start);
+        let (mut tracker, mut replay) = LedgerTracker::until(history, start.event.min(history.event()));
+        let course = account.follow(&mut replay, |replay| tracker.observe(replay.sim(), replay.step()));
+        account.course = course.into();
+        account.ledger = tracker.finish(replay.sim(), start).into();
+        account
     }
 
     /// The cluster at the start.
@@ -189,24 +193,29 @@ impl<'a> Account<'a> {
         self.course.get_or_init(|| {
             let mut sim = self.before().clone();
             sim.stop_checking();
-            let mut replay = Replay::new(sim);
-            let mut tracker = WaitTracker::new(replay.sim());
-            let mut states = TimelineTracker::new(replay.sim(), self.start.time);
-            let mut requests = requests::Undelivered::default();
-            let mut events = turning::EventTracker::new(replay.sim());
-            while replay.event() < self.history.event() && replay.advance(self.history) {
-                events.observe(replay.sim(), replay.step());
-                requests.observe(replay.step());
-                states.observe(replay.sim(), replay.step());
-                tracker.observe(replay.sim(), replay.step());
-            }
-            Course {
-                waits: tracker.finish(Position::of(self.history)),
-                requests,
-                events,
-                downtime: states.downtime.clone(),
-                timeline: states.finish(replay.sim(), self.history.now()),
-            }
+            self.follow(&mut Replay::new(sim), |_| ())
         })
+    }
+
+    /// Advances a replay from the start to the cursor, and calls `observe` after each event.
+    fn follow(&self, replay: &mut Replay, mut observe: impl FnMut(&Replay)) -> Course {
+        let mut tracker = WaitTracker::new(replay.sim());
+        let mut states = TimelineTracker::new(replay.sim(), self.start.time);
+        let mut requests = requests::Undelivered::default();
+        let mut events = turning::EventTracker::new(replay.sim());
+        while replay.event() < self.history.event() && replay.advance(self.history) {
+            events.observe(replay.sim(), replay.step());
+            requests.observe(replay.step());
+            states.observe(replay.sim(), replay.step());
+            tracker.observe(replay.sim(), replay.step());
+            observe(replay);
+        }
+        Course {
+            waits: tracker.finish(Position::of(self.history)),
+            requests,
+            events,
+            downtime: states.downtime.clone(),
+            timeline: states.finish(replay.sim(), self.history.now()),
+        }
     }
 }

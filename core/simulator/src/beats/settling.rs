@@ -6,7 +6,7 @@
 use super::Position;
 use super::aftermath::Aftermath;
 use crate::account::{HORIZON, notes_after};
-use crate::history::{History, Intervention};
+use crate::history::{History, Intervention, Retention};
 use crate::sim::Sim;
 use crate::view::ClusterView;
 use crate::world::action::Action;
@@ -25,12 +25,22 @@ pub(super) const MAX_WAIT: Span = Span::secs(3600);
 /// Runs on from the cursor until no pending timeout can change the result, and leaves the cursor a few seconds after the
 /// last thing that mattered. A steady producer that is stuck for good matters until its first waiting write has failed.
 ///
-/// To be sure of the end, it simulates past it for as long as the cluster's longest timeout. Those events stay in the
-/// history, after the cursor.
+/// To be sure of the end, it simulates a copy past it, for as long as the cluster's longest timeout.
 ///
 /// Returns `false` if it had to stop early: it needs more than `max_events` events or an hour, faults are random, the
 /// cluster keeps going through the same states, or a producer keeps losing records to a deposed leader.
 pub fn settle(history: &mut History, max_events: u64) -> bool {
+    // Seeking back would start from a snapshot, which in a large cluster can be long before the cursor.
+    let mut ahead = history.clone();
+    ahead.defer_checks();
+    ahead.set_retention(Retention::Everything);
+    let (end, is_final) = find_end(&mut ahead, max_events);
+    history.run_to(end, max_events);
+    is_final
+}
+
+/// Simulates until the time at which the run can end is certain. Returns that time, and whether the run has settled.
+fn find_end(history: &mut History, max_events: u64) -> (Time, bool) {
     let start = Position::of(history);
     let done = history.interventions().iter().filter(|done| done.event <= start.event);
     let delays = done.filter(|done| matches!(done.action, Action::Delay(..)));
@@ -58,10 +68,8 @@ pub fn settle(history: &mut History, max_events: u64) -> bool {
         }
         is_final = sim.now() >= last_pending + TIMEOUT_MARGIN;
     }
-    if !is_random && aftermath.end() + SAMPLE_INTERVAL <= history.now() {
-        history.run_to(lull(history, start.event, aftermath.end()), 0);
-    }
-    is_final
+    let has_passed_end = !is_random && aftermath.end() + SAMPLE_INTERVAL <= history.now();
+    (if has_passed_end { lull(history, start.event, aftermath.end()) } else { history.now() }, is_final)
 }
 
 /// When an action stops acting.

@@ -85,7 +85,7 @@ pub(super) fn main_partition(
 
 impl<'a> Analysis<'a> {
     pub(super) fn of(words: &Words<'a>, subject: Subject, run: Run<'a>) -> Analysis<'a> {
-        let account = Account::new(run.history, run.start);
+        let account = Account::replayed(run.history, run.start);
         let view = run.history.sim().view(0);
         let partition = main_partition(&account, &view, subject);
         let words = Words { mode: view.mode, ..*words };
