@@ -2,7 +2,6 @@
 
 use crate::incident::Budget;
 use kraftscope_core::account::{HarmKind, LedgerTracker, Position, Reader};
-use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Text, TopicId};
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::world::words::Names;
@@ -181,21 +180,9 @@ impl Ledger {
         Ledger { tally: Tally::default(), tracker: LedgerTracker::new(sim), start: Position::default() }
     }
 
-    /// Applies the event at the cursor.
-    pub(crate) fn observe(&mut self, history: &History) {
-        let event = history.event();
-        let Some(log) = history.step_log(event) else { return };
-        let step = Step {
-            event,
-            time: log.time,
-            action: Some(log.action),
-            node: log.node,
-            cause: log.cause,
-            delivered: log.delivered,
-            notes: history.notes_of(event).copied().collect(),
-            ..Step::default()
-        };
-        self.tracker.observe(history.sim(), &step);
+    /// Applies an event. `sim` is the cluster just after it.
+    pub(crate) fn observe(&mut self, sim: &Sim, step: &Step) {
+        self.tracker.observe(sim, step);
     }
 
     /// Counts the damaged records again.

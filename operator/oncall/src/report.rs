@@ -286,8 +286,16 @@ impl Shift {
     /// If there is no such incident.
     pub fn grade(name: &str, seed: u64, commands: &[String]) -> Result<ReplayedShift, String> {
         let source = builtin(name, Lang::English).ok_or_else(|| format!("there is no incident '{name}'"))?;
-        let shift = Incident::read(source, seed).and_then(|incident| Shift::replay(incident, commands));
-        let shift = shift.map_err(|error| error.to_string())?;
+        let start = |incident| {
+            let mut history = crate::setup::cluster(&incident)?;
+            // The verdict does not depend on the checker.
+            history.defer_checks();
+            Shift::start_on(history, incident)
+        };
+        let mut shift = Incident::read(source, seed).and_then(start).map_err(|error| error.to_string())?;
+        for command in commands {
+            shift.enter(command);
+        }
         let failure = match shift.outcome() {
             Some(IncidentResult::Solved) => None,
             Some(IncidentResult::Costly) | None if !shift.stopped().is_empty() => {

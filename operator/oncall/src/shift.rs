@@ -101,7 +101,11 @@ impl Shift {
     /// # Errors
     /// Names the line of the incident's file that cannot be played.
     pub fn start(incident: Incident) -> Result<Shift, LessonError> {
-        let history = crate::setup::cluster(&incident)?;
+        Shift::start_on(crate::setup::cluster(&incident)?, incident)
+    }
+
+    /// Like [`Shift::start`], on the incident's own cluster before its first event.
+    pub(crate) fn start_on(history: History, incident: Incident) -> Result<Shift, LessonError> {
         let mut shift = Shift {
             names: history.names(),
             ledger: Ledger::new(history.sim()),
@@ -266,23 +270,22 @@ impl Shift {
     }
 
     fn observe(&mut self) {
-        self.ledger.observe(&self.history);
         let sim = self.history.sim();
-        let event = self.history.event();
-        let Some(step) = self.history.step_log(event) else { return };
+        let step = self.history.latest_step();
+        self.ledger.observe(sim, step);
         let Some(node) = step.node else { return };
         let requests = &mut self.dashboard.requests;
-        let notes = self.history.notes_of(event);
+        let notes = step.notes.iter();
         match (node.kind(), step.cause) {
-            (NodeKind::Broker, _) => requests.on_broker(sim, (node, event), notes),
+            (NodeKind::Broker, _) => requests.on_broker(sim, (node, step.event), notes),
             (NodeKind::Producer, Some(cause)) => requests.on_response(cause, notes),
             _ => {}
         }
         if node.kind() == NodeKind::Producer {
             let is_response = step.delivered.is_some_and(|flight| flight.api == "Produce");
-            self.dashboard.time_requests(sim, (node, is_response), self.history.notes_of(event));
+            self.dashboard.time_requests(sim, (node, is_response), step.notes.iter());
         }
-        for note in self.history.notes_of(event) {
+        for note in &step.notes {
             self.dashboard.observe(sim, node, note);
             self.logs.observe((sim, &self.names, &self.incident.apps), node, note);
             if let Note::CommandRefused { error, .. } = *note {

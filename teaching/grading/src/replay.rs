@@ -237,6 +237,11 @@ impl Start {
         let old_start = old_start.filter(|old| Beginning::of(old) != begins);
         let old = old_start.map(|old| Box::new(Start::new(definition.clone(), old, None)));
         let start_time = start.now();
+        let needs_checker =
+            |goal: &String| Condition::parse(goal, &start.names()).is_ok_and(|it| it.needs_checker());
+        if !definition.goals.iter().any(needs_checker) {
+            start.defer_checks();
+        }
         // A student may rewind to the last event, and act before the setup's final wait is over.
         start.seek(start.event());
         start.set_script_timing(ScriptTiming::Exact);

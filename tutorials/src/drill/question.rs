@@ -60,7 +60,7 @@ impl Question {
 
     /// Chooses one of the run's decisions that fit the case, and ends the run there.
     pub(super) fn find(spec: Spec, case: Case, run: Run) -> Option<Question> {
-        let Run { mut history, mut rng, first_asked, .. } = run;
+        let Run { history, mut rng, first_asked, .. } = run;
         let events = first_asked..history.event().next();
         let mut decisions: Vec<Decision> =
             history.decisions(events).filter(|decision| decision.rule == spec.rule.kind()).collect();
@@ -70,10 +70,10 @@ impl Question {
             let window = situation.window();
             (window.end - window.start <= WINDOW && (case.fits)(&situation)).then_some((decision, situation))
         })?;
-        history.seek(decision.event);
         let script = history.interventions();
         let script = &script[..script.partition_point(|action| action.event <= decision.event)];
-        let run = history::write(history.genesis(), &history.names(), script, history.moment());
+        let moment = history.moment_after(decision.event, decision.time);
+        let run = history::write(history.genesis(), &history.names(), script, moment);
         Some(Question {
             key: situation.solution(),
             decision,

@@ -51,7 +51,9 @@ impl Run {
     fn with_semantics(mut rng: Rng, cluster: &str, semantics: Semantics) -> Option<Run> {
         let seed = rng.below(1_000_000);
         let text = format!("seed {seed}\n{cluster}\nset metadata.max.idle.interval.ms 0\n----\n");
-        let history = History::new(Scenario::parse_as(&text, semantics).ok()?.genesis).ok()?;
+        let mut history = History::new(Scenario::parse_as(&text, semantics).ok()?.genesis).ok()?;
+        // A question does not depend on the checker, which would take a fifth of the time.
+        history.defer_checks();
         Some(Run { history, rng, first_asked: StepId(1) })
     }
 
@@ -84,6 +86,7 @@ impl Run {
     /// Ends the preparation: the question is one of the decisions from here on.
     pub(super) fn begin_asking(&mut self) {
         self.first_asked = self.history.event().next();
+        self.history.keep_snapshot();
     }
 }
 

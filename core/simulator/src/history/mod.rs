@@ -167,11 +167,17 @@ impl History {
 
     /// The cursor's position as a moment.
     pub fn moment(&self) -> Moment {
-        let time = self.now();
-        Moment {
-            time,
-            nth: self.event().0 - self.branch.event_log.events_before(time, false).0.min(self.event().0),
-        }
+        self.moment_after(self.event(), self.now())
+    }
+
+    /// The moment at `time`, when `event` is the last one that has happened.
+    pub fn moment_after(&self, event: StepId, time: Time) -> Moment {
+        Moment { time, nth: event.0.saturating_sub(self.branch.event_log.events_before(time, false).0) }
+    }
+
+    /// Takes a snapshot at the cursor, so that a replay of the following events need not start earlier.
+    pub fn keep_snapshot(&mut self) {
+        self.branch.snapshots.keep(&self.live, self.live.weight());
     }
 
     /// The recorded lines that could not be replayed, with line numbers and reasons. An action can become impossible if
@@ -348,6 +354,11 @@ impl History {
         self.branch.pass(&mut self.live, Distance::Near);
         self.scratch = step;
         Ok(ActionResult { event: self.scratch.event })
+    }
+
+    /// The event that [`History::step`] or [`History::act`] has just run.
+    pub const fn latest_step(&self) -> &Step {
+        &self.scratch
     }
 
     /// The evaluations of a student's rule in the event that has just run. Like replies, they are not stored.

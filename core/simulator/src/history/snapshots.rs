@@ -80,7 +80,7 @@ impl Snapshots {
     /// Adds a snapshot of `sim`, unless there is one for its event.
     pub(super) fn keep(&mut self, sim: &Sim, weight: u64) {
         if let Err(place) = self.0.binary_search_by_key(&sim.event(), |(_, sim)| sim.event()) {
-            self.0.insert(place, (weight, Arc::new(sim.clone())));
+            self.0.insert(place, (weight, Arc::new(sim.at_last_event())));
         }
     }
 
