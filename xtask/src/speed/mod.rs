@@ -3,12 +3,13 @@
 //! `--instructions` needs Valgrind, and fails if a workload takes over 5% more instructions than `instructions.json`
 //! records; `--write` records new counts.
 //!
-//! `--against COMMIT` also compares with an earlier commit. To profile a workload, run it alone, as in
+//! `--against COMMIT` also compares these workloads, grading and an outcome with an earlier commit. To profile a workload, run it alone, as in
 //! `kraftscope bench --once cluster`.
 //!
 //! An event of a cluster does far more than one of a quorum: a fetch lists every partition that its sender reads from
 //! that broker, and the checker compares each record with the other replicas and the committed log. So compare a
 //! workload only with itself.
+mod commands;
 mod instructions;
 mod ratios;
 

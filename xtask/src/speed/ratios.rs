@@ -2,7 +2,7 @@
 //!
 //! The comparison with raft-rs is approximate. It announces each commit in a round of messages, whereas KRaft does so in
 //! the next fetch response. It is built with link-time optimisation, and its benchmark simulates no latency or timers.
-use super::{build_cli, program, spread};
+use super::{build_cli, commands, program, spread};
 use anyhow::{Context, Result};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -32,6 +32,7 @@ pub(super) fn run(against: Option<&str>) -> Result<()> {
     let earlier = against.map(|commit| build_commit(commit, &target.join("speed"))).transpose()?;
     // Presets differ in speed, so both builds run those of the earlier one.
     let presets = presets(earlier.as_ref().unwrap_or(&ours))?;
+    let workloads = commands::prepare(&target.join("speed/inputs"))?;
     let mut turns = Vec::new();
     for _ in 0..TURNS {
         let raft_commits: f64 = shell::output(&mut Command::new(&raft))?.trim().parse()?;
@@ -51,11 +52,14 @@ pub(super) fn run(against: Option<&str>) -> Result<()> {
                 ("fuzz, against the earlier commit", now.fuzz_inputs / then.fuzz_inputs),
                 ("half_hour_6x60, against the earlier commit", now.half_hours / then.half_hours),
             ]);
+            for workload in &workloads {
+                ratios.push((workload.name, workload.seconds(earlier)? / workload.seconds(&ours)?));
+            }
         }
         turns.push(ratios);
     }
     for (row, (name, _)) in turns[0].iter().enumerate() {
-        println!("{name:<52}{}", spread(turns.iter().map(|turn| turn[row].1)));
+        println!("{name:<56}{}", spread(turns.iter().map(|turn| turn[row].1)));
     }
     Ok(())
 }
