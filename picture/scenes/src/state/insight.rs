@@ -202,8 +202,12 @@ fn losses(sim: &Sim, producer: NodeId) -> Insight {
         }
         if !holders.any(|slot| acts_as_leader(slot, partition)) {
             insight.lost += lost.record.count;
-            let value = sim.value_of(producer, lost.record.value);
-            insight.losses.push(Loss { partition, offset: lost.offset, value, is_erased });
+            // No lane has more cells.
+            for index in 0..lost.record.count.min(crate::CELLS) {
+                let value = sim.value_of(producer, lost.record.value + index);
+                let offset = lost.offset.plus(index.into());
+                insight.losses.push(Loss { partition, offset, value, is_erased });
+            }
         }
     }
     insight
