@@ -111,6 +111,7 @@ impl Card {
         }
         for story in &self.stories {
             all.extend(story.captions().map(|caption| Inline::Text(caption.replace('*', ""))));
+            all.extend(story.contrast.clone().map(Inline::Text));
             all.extend_from_slice(&story.harm);
         }
         all.extend(self.knob.iter().flat_map(Knob::runs));
@@ -162,8 +163,9 @@ impl Lesson {
                 found.push(format!("card {} '{}', {problem}", index + 1, card.title));
             }
             for story in &card.stories {
-                let place =
-                    format!("card {} '{}', the story of option {}", index + 1, card.title, story.option + 1);
+                let which =
+                    story.option.map_or("beside it".into(), |option| format!("of option {}", option + 1));
+                let place = format!("card {} '{}', the story {which}", index + 1, card.title);
                 found.extend(story.check(self, index).err().map(|problem| format!("{place}: {problem}")));
             }
         }

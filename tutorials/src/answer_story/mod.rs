@@ -1,5 +1,8 @@
 //! A card's `story` block: a wrong option plays out, up to the harm that it does.
 //!
+//! The picture of that harm can also appear beside the card's conclusion, whatever the answer, to show why Kafka needs
+//! its rule.
+//!
 //! A story departs from the lesson by rules that Kafka does not have, or by settings. Its faults alone must do no harm.
 
 mod parse;
@@ -17,8 +20,10 @@ pub(crate) const KEYWORD: &str = "story";
 /// The story of one wrong option.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AnswerStory {
-    /// The index of the option.
-    pub option: usize,
+    /// The index of the option. Without one, the story is never played, and only its end is shown.
+    pub option: Option<usize>,
+    /// The title of its last picture, if the card shows that beside its own conclusion.
+    pub contrast: Option<String>,
     /// Whether it waits for the lesson's ending, because it would give a later answer away.
     pub is_deferred: bool,
     /// The setting that makes Kafka behave like this. Without one, the story departs from Kafka.
@@ -58,6 +63,11 @@ impl AnswerStory {
 impl Card {
     /// The story of this option.
     pub fn story(&self, option: usize) -> Option<&AnswerStory> {
-        self.stories.iter().find(|story| story.option == option)
+        self.stories.iter().find(|story| story.option == Some(option))
+    }
+
+    /// The story whose end is shown beside the card's conclusion.
+    pub fn contrast(&self) -> Option<&AnswerStory> {
+        self.stories.iter().find(|story| story.contrast.is_some())
     }
 }

@@ -27,8 +27,10 @@ fn problems(story: &str) -> String {
 #[test]
 fn a_mistake_in_a_story_is_reported_with_its_place() {
     assert_eq!(problems(STORY), "");
+    assert_eq!(problems(&STORY.replace("option: 2", "beside: If it did")), "");
     for (old, new, expected) in [
         ("option: 2", "option: 1", "line 14: start with 'option: N'"),
+        ("option: 2", "beside: If\nlater", "line 14: a story cannot both wait"),
         ("option: 2", "option: 0", "line 14: start with 'option: N'"),
         ("rule: what-if", "rule: whatever", "line 14: in this story: "),
         ("rule: what-if", "what-if", "line 14: a story needs either"),
@@ -58,8 +60,10 @@ fn each_story_of_the_core_course_is_short_and_its_harm_needs_the_wrong_answer() 
         for (index, card) in lesson.cards.iter().enumerate() {
             for story in &card.stories {
                 assert_eq!(story.check(&lesson, index), Ok(()), "{} {}", chapter.name, card.title);
-                assert!((2..=5).contains(&story.captions().count()), "{} {}", chapter.name, card.title);
-                count += 1;
+                if story.option.is_some() {
+                    assert!((2..=5).contains(&story.captions().count()), "{} {}", chapter.name, card.title);
+                    count += 1;
+                }
             }
         }
         counts.extend((count > 0).then_some(count));

@@ -13,7 +13,18 @@ fn lesson(chapter: &Chapter, language: Lang) -> Lesson {
 fn story_skeleton(story: &kraftscope_tutorials::AnswerStory) -> String {
     let lines: Vec<_> = story.lines.iter().map(|line| (&line.script, line.is_departure)).collect();
     let cluster = (&story.cluster, &story.cluster_departures);
-    format!("{:?}", (story.option, story.is_deferred, cluster, lines, story.premise, &story.condition))
+    format!(
+        "{:?}",
+        (
+            story.option,
+            story.contrast.is_some(),
+            story.is_deferred,
+            cluster,
+            lines,
+            story.premise,
+            &story.condition
+        )
+    )
 }
 
 fn knob_skeleton(knob: &kraftscope_tutorials::Knob) -> String {

@@ -1,6 +1,7 @@
 //! What the scenes need to draw a frame.
 
 use super::Store;
+use crate::activities::lesson::contrast;
 use crate::browser::clock;
 use crate::model::{Model, experiment};
 use crate::platform::dom;
@@ -89,9 +90,12 @@ impl Store {
         let model = self.model.borrow();
         let beside =
             model.beside.as_ref().map(|it| (it.session.snapshot(model.subject()), it.shot(tick.time)));
+        let beside = beside.map(|(now, shot)| (now, shot, tick.time));
+        let beside =
+            beside.or_else(|| contrast::shown(&model).map(|it| (it.snapshot.clone(), None, it.time)));
         drop(model);
-        if let Some((now, shot)) = beside {
-            self.beside_frames.show(&Tick { now, shot, transits: None, ..*tick });
+        if let Some((now, shot, time)) = beside {
+            self.beside_frames.show(&Tick { now, shot, time, transits: None, ..*tick });
         }
     }
 }

@@ -27,7 +27,8 @@ pub(crate) fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Ht
     let label = tr(model.lang, "stage.label");
     let Some(beside) = model.beside.as_ref() else {
         let success = super::activities::lesson::success(model);
-        return html! { <section class="stage" aria-label={label} data-testid="stage"><Scene ..own />{ for success }</section> };
+        let contrast = super::activities::lesson::contrast::pane(model, send);
+        return html! { <section class="stage" aria-label={label} data-testid="stage"><Scene ..own />{ for success }{ for contrast }</section> };
     };
     if beside.has_bars() {
         let shown = if beside.is_shown {

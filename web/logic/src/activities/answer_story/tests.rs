@@ -56,7 +56,7 @@ fn every_story_can_be_stepped_through_in_both_directions() {
     for chapter in TRACKS[0].chapters() {
         let lesson = chapter.lesson(Lang::English).expect("a lesson");
         for (index, card) in lesson.cards.iter().enumerate() {
-            for option in card.stories.iter().map(|story| story.option) {
+            for option in card.stories.iter().filter_map(|story| story.option) {
                 let mut model = open(chapter.name, index);
                 model.send(OpenStory(index, option));
                 let count = step_count(&model);

@@ -89,6 +89,7 @@ impl LessonState {
         let is_waived = is_waived && cx.presentation.is_on;
         *self.progress_mut() = Progress { answer, is_waived, solved, knob, ..Progress::default() };
         self.measure_knob();
+        self.contrast = self.run_contrast();
         self.payoff_until = None;
         self.met_since = None;
         self.script_end = None;

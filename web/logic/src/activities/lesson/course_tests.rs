@@ -64,7 +64,7 @@ fn no_picture_of_the_core_course_has_a_label_before_it_is_taught_even_in_a_story
     for chapter in TRACKS[0].chapters() {
         for (index, card) in chapter.lesson(Lang::English).expect("a lesson").cards.iter().enumerate() {
             let at_once = card.stories.iter().filter(|story| !story.is_deferred);
-            let stories = at_once.map(|story| Msg::from(OpenStory(index, story.option)));
+            let stories = at_once.filter_map(|story| Some(Msg::from(OpenStory(index, story.option?))));
             for start in stories.chain([TimeMsg::Forward.into()]) {
                 let mut model = open(Lang::English, chapter.name, index);
                 let syllabus = Rc::clone(&state(&model).syllabus);

@@ -8,6 +8,7 @@
 mod activity;
 mod buttons;
 mod card;
+pub mod contrast;
 #[cfg(test)]
 mod course_tests;
 mod goal;

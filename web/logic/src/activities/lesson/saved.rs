@@ -70,6 +70,7 @@ impl SavedLesson {
             // These time a playback, and a reload pauses.
             payoff_until: _,
             met_since: _,
+            contrast: _,
         } = state;
         let names = CardNames::of(chapter.name);
         let others =

@@ -1,5 +1,6 @@
 //! The student's progress in a lesson.
 
+use super::contrast::Contrast;
 use super::pacing::ShownTexts;
 use super::passage::Origin;
 use crate::model::coursework::record::Record;
@@ -119,6 +120,8 @@ pub struct LessonState {
     pub figures_after: Rc<Vec<Figure>>,
     /// The result at each position of the card's knob.
     pub(super) knob_results: Rc<Vec<KnobResult>>,
+    /// What the card shows beside its conclusion.
+    pub(super) contrast: Option<Rc<Contrast>>,
     /// The progress of each part of the goal.
     pub parts: Vec<PartProgress>,
     /// What the course has taught by this card.
@@ -165,6 +168,7 @@ impl LessonState {
             figures: Rc::default(),
             figures_after: Rc::default(),
             knob_results: Rc::default(),
+            contrast: None,
             parts: Vec::new(),
             syllabus: Rc::default(),
             shown_texts: Rc::default(),
@@ -281,6 +285,7 @@ impl LessonState {
             self.lesson = Rc::new(lesson);
             self.terms = Rc::new(terms);
             self.measure_knob();
+            self.contrast = self.run_contrast();
             self.update_syllabus();
         }
     }

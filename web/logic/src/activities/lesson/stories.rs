@@ -7,7 +7,7 @@ impl LessonState {
     /// The story that follows the answer that has just been given, unless it waits for the ending.
     pub(super) fn story_of_answer(&self) -> Option<OpenStory> {
         let story = self.now().story(self.progress().answer?)?;
-        (!story.is_deferred).then_some(OpenStory(self.index, story.option))
+        (!story.is_deferred).then_some(OpenStory(self.index, story.option?))
     }
 }
 
@@ -23,7 +23,7 @@ pub fn offered(state: &LessonState, is_homework: bool) -> Vec<OpenStory> {
         let is_concluded = card == state.index && state.progress().ran;
         let stories = step.stories.iter();
         let due = stories.filter(|story| if story.is_deferred { is_ending } else { is_concluded });
-        offers.extend(due.map(|story| OpenStory(card, story.option)));
+        offers.extend(due.filter_map(|story| Some(OpenStory(card, story.option?))));
     }
     offers
 }

@@ -1,6 +1,7 @@
 //! A lesson's card, beside or below its scene: the card's text and question, then the caption of each beat, then the verdict.
 
 pub mod chart;
+pub mod contrast;
 mod invitations;
 pub mod knob;
 
