@@ -6,6 +6,7 @@
 use crate::markdown::{self, Section, Syntax};
 use crate::parse::LessonError;
 use crate::prose::{self, Block};
+use kraftscope_core::sort::Order;
 
 /// A Kafka term, or a term specific to this project.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,7 +70,7 @@ pub fn places(text: &str, terms: &[Term]) -> Vec<TermMatch> {
             found.extend(matches(text, form).map(|(from, to)| (from, to, number)));
         }
     }
-    found.sort_unstable_by_key(|(from, to, _)| (*from, usize::MAX - to));
+    found.order_by(|(from, to, _)| (*from, usize::MAX - to));
     let mut end = 0;
     found.retain(|(from, to, _)| {
         let free = *from >= end;

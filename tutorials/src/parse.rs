@@ -30,9 +30,9 @@ use crate::normalise::{entry, split_label};
 use crate::premise::{self, ASK};
 use crate::{act, answer_story, drawing, ending, format, knob, migrate, prose, script, spot};
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
+use kraftscope_core::short::ShortMap;
 use kraftscope_core::world::words::fold_line;
 use kraftscope_scenes::storyboard::{Direction, is_direction};
-use std::collections::BTreeMap;
 use std::fmt;
 
 /// The maximum size of a lesson's file, in bytes. The longest built-in lesson has about a hundredth of it.
@@ -123,7 +123,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
         Lesson { title, summary: Vec::new(), genesis: String::new(), cards: Vec::new(), old_timing: None };
     // The scene that a drawing before the first card gives to that card.
     let mut opening_scene = None;
-    let mut cards_by_name = BTreeMap::new();
+    let mut cards_by_name = ShortMap::new();
     for section in &sections {
         if section.level > 0 {
             let (title, names) = heading::split(section.title);

@@ -15,8 +15,8 @@ use crate::lesson::{Card, Lesson};
 use crate::markdown::{self, Element, Fence, Line};
 use crate::parse::{self, LessonError};
 use crate::prose::{self, Inline};
+use kraftscope_core::short::ShortMap;
 use kraftscope_scenes::storyboard::is_direction;
-use std::collections::BTreeMap;
 
 /// An article in one language.
 #[derive(Clone, Debug)]
@@ -24,7 +24,7 @@ pub struct ArticleText {
     /// Its sections, as cards.
     pub lesson: Lesson,
     /// The controls, by the index of their card.
-    pub controls: BTreeMap<usize, Control>,
+    pub controls: ShortMap<usize, Control>,
 }
 
 /// A choice between runs.
@@ -47,7 +47,7 @@ pub struct ControlOption {
 
 impl From<Lesson> for ArticleText {
     fn from(lesson: Lesson) -> ArticleText {
-        ArticleText { lesson, controls: BTreeMap::new() }
+        ArticleText { lesson, controls: ShortMap::new() }
     }
 }
 

@@ -7,8 +7,8 @@ use crate::normalise::{entry, split_label};
 use crate::premise::ASK;
 use crate::script::SEPARATOR;
 use crate::{Card, LessonError, prose};
+use kraftscope_core::short::ShortMap;
 use kraftscope_core::world::words::fold_line;
-use std::collections::BTreeMap;
 
 /// A presentation has a number key for each position.
 const MAX_POSITIONS: usize = 9;
@@ -26,7 +26,7 @@ impl Card {
         }
         let mut knob = Knob::default();
         // The position that each of the keys `start`, `default` and `goal` marks.
-        let mut marks = BTreeMap::new();
+        let mut marks = ShortMap::new();
         for line in fence.entries() {
             let text = line.text.trim();
             match entry(text).as_ref().map(|(key, rest)| (key.as_str(), rest.trim())) {

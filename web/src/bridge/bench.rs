@@ -11,6 +11,7 @@ use kraftscope_core::id::{NodeId, Offset, StepId};
 use kraftscope_core::node::Command;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::{Sim, Step};
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::genesis::Genesis;
@@ -54,7 +55,7 @@ fn seek() -> JsValue {
             clock() - began
         })
         .collect();
-    times.sort_by_key(millis);
+    times.order_by(millis);
     let at = |share: f64| {
         times.get((times.len() as f64 * share) as usize).or(times.last()).copied().unwrap_or(0.0)
     };

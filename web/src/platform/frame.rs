@@ -3,6 +3,7 @@
 
 use super::{frame_loop, prerender};
 use crate::run::reel::Shot;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::{Snapshot, Transit};
 use std::cell::{Cell, RefCell};
@@ -148,7 +149,7 @@ impl FrameTimes {
     /// Returns the statistics since the last report.
     pub(crate) fn report(&self) -> FrameReport {
         let mut sorted = std::mem::take(&mut *self.latest.borrow_mut());
-        sorted.sort_by_key(millis);
+        sorted.order_by(millis);
         let at = |share: f64| {
             let index = (sorted.len() as f64 * share) as usize;
             sorted.get(index.min(sorted.len().saturating_sub(1))).copied().unwrap_or(0.0)

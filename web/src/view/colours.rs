@@ -3,15 +3,14 @@
 //! Contrast follows WCAG. Colour blindness is simulated with the matrices of Machado, Oliveira and Fernandes (2009) at
 //! full severity. Distance is measured in CIELAB (1976).
 
-use std::collections::BTreeMap;
-
+use kraftscope_core::short::ShortMap;
 const CSS: &str =
     concat!(include_str!("../../../static/css/tokens.css"), include_str!("../../../static/css/scene.css"));
 
 type Colour = [f64; 3];
 
 /// Custom properties of the light theme (0) or the dark one (1).
-fn theme(number: usize) -> BTreeMap<String, Colour> {
+fn theme(number: usize) -> ShortMap<String, Colour> {
     let pairs = CSS.split([';', '{']).filter_map(|line| line.trim().split_once(": "));
     let of_theme = |value: &'static str| {
         let both = value.strip_prefix("light-dark(").and_then(|rest| rest.strip_suffix(')'));

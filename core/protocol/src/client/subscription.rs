@@ -14,6 +14,7 @@ use crate::note::Note;
 use crate::record::{Record, RecordAttributes};
 use crate::sequence::ProducerId;
 use crate::short::ShortSet;
+use crate::sort::Order;
 use crate::time::Time;
 use crate::wire::{AbortedTransaction, ErrorCode};
 use alloc::vec::Vec;
@@ -222,7 +223,7 @@ impl AbortedRecords {
     /// Takes the aborted transactions from the leader's response, in any order.
     pub(super) fn new(told: &[AbortedTransaction]) -> AbortedRecords {
         let mut ahead = told.to_vec();
-        ahead.sort_by_key(|aborted| core::cmp::Reverse(*aborted));
+        ahead.order_by(|aborted| core::cmp::Reverse(*aborted));
         AbortedRecords { ahead, producers: ShortSet::new() }
     }
 

@@ -12,6 +12,7 @@ use super::batch::Batch;
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::sequence::{ProducerEpoch, ProducerIdAndEpoch, Sequence};
 use crate::short::ShortMap;
+use crate::sort::Order;
 use crate::time::Time;
 use crate::wire::ErrorCode;
 use alloc::collections::BTreeSet;
@@ -260,7 +261,7 @@ impl TransactionManager {
     /// Renumbers, in order, all incomplete batches of `partition` that have a sequence number
     /// (`startSequencesAtBeginning`).
     pub(crate) fn start_at_beginning(&mut self, partition: TopicPartition, batches: &mut [&mut Batch]) {
-        batches.sort_by_key(|batch| batch.key());
+        batches.order_by(|batch| batch.key());
         let entry = self.partitions.entry(partition).or_default();
         entry.in_flight.clear();
         let mut next = Sequence::FIRST;

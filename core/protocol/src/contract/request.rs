@@ -7,6 +7,7 @@
 
 use super::wire::{GroupMessage, Message, TransactionMessage};
 use crate::digest::Digest;
+use crate::sort::Order;
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -112,7 +113,7 @@ impl Table {
         let unowned = self.entries.iter().filter(|(_, entry)| Arc::strong_count(&entry.message) == 1);
         let mut unowned: Vec<_> =
             unowned.map(|(&handle, entry)| (entry.inserted, handle, entry.bytes)).collect();
-        unowned.sort_by_key(|&(inserted, ..)| inserted);
+        unowned.order_by(|&(inserted, ..)| inserted);
         let mut kept = 0;
         for &(_, handle, bytes) in unowned.iter().rev() {
             if kept < self.max_unowned_bytes {

@@ -16,6 +16,7 @@ use crate::decision::check;
 use crate::id::{Correlation, NodeId, NodeList, Offset, ReplicaKey};
 use crate::quorum::{majority, offset_of_majority};
 use crate::record::MetadataRecord;
+use crate::sort::Order;
 use crate::time::{Span, Time};
 use crate::voters::VoterSet;
 use alloc::vec::Vec;
@@ -239,7 +240,7 @@ impl LeaderState {
         let replica = self.replicas[parked.position as usize];
         self.abandoned.retain(|&(arrival, _)| now.since(arrival) < MAX_FETCH_WAIT);
         self.abandoned.push((replica.last_fetch.unwrap_or(now), replica.key));
-        self.abandoned.sort();
+        self.abandoned.order();
     }
 
     /// Removes the oldest abandoned fetch that has not timed out, unless `next` arrived before it. Returns the position
@@ -377,7 +378,7 @@ impl LeaderState {
     pub(super) fn successors(&self) -> NodeList {
         let mut others: Vec<&ReplicaState> =
             self.voters().iter().enumerate().filter(|(i, _)| *i as u32 != self.me).map(|(_, r)| r).collect();
-        others.sort_by(|a, b| b.end.cmp(&a.end).then(a.key.cmp(&b.key)));
+        others.order_by(|other| (core::cmp::Reverse(other.end), other.key));
         others.iter().map(|replica| replica.key.id).collect()
     }
 

@@ -1,6 +1,6 @@
 //! Small maps and sets backed by sorted vectors, for data with about one entry per broker or per kind.
 //!
-//! They are faster than trees to read, clone and iterate over. An insertion shifts all later entries, so use trees
+//! They are faster than trees to read, clone and iterate over, and add far less code to the page. An insertion shifts all later entries, so use trees
 //! for data that can have thousands of entries and arrives in any order, such as partitions and records.
 
 use alloc::vec::{self, Vec};
@@ -51,7 +51,7 @@ impl<K, V> ShortMap<K, V> {
     }
 
     /// Iterates over the entries in key order, with mutable values.
-    pub(crate) fn iter_mut(&mut self) -> impl DoubleEndedIterator<Item = (&K, &mut V)> + ExactSizeIterator {
+    pub fn iter_mut(&mut self) -> impl DoubleEndedIterator<Item = (&K, &mut V)> + ExactSizeIterator {
         self.entries.iter_mut().map(|(key, value)| (&*key, value))
     }
 
@@ -71,7 +71,7 @@ impl<K, V> ShortMap<K, V> {
     }
 
     /// Consumes the map and iterates over its values.
-    pub(crate) fn into_values(self) -> impl DoubleEndedIterator<Item = V> + ExactSizeIterator {
+    pub fn into_values(self) -> impl DoubleEndedIterator<Item = V> + ExactSizeIterator {
         self.entries.into_iter().map(|(_, value)| value)
     }
 
@@ -99,7 +99,10 @@ impl<K: Ord, V> ShortMap<K, V> {
     }
 
     /// Returns a mutable reference to the value for `key`.
-    pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
+    pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
+    where
+        K: Borrow<Q>,
+    {
         self.place(key).ok().map(|at| &mut self.entries[at].1)
     }
 
@@ -123,7 +126,10 @@ impl<K: Ord, V> ShortMap<K, V> {
     }
 
     /// Removes and returns the value for `key`.
-    pub fn remove(&mut self, key: &K) -> Option<V> {
+    pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
+    where
+        K: Borrow<Q>,
+    {
         self.place(key).ok().map(|at| self.entries.remove(at).1)
     }
 
@@ -148,7 +154,7 @@ pub struct Entry<'a, K, V> {
 
 impl<'a, K: Ord, V> Entry<'a, K, V> {
     /// Returns the entry's value, inserting `value()` if the entry is vacant.
-    pub(crate) fn or_insert_with(self, value: impl FnOnce() -> V) -> &'a mut V {
+    pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'a mut V {
         let at = match self.place {
             Ok(at) => at,
             Err(at) => {
@@ -253,10 +259,10 @@ impl<K: Ord, V, const N: usize> From<[(K, V); N]> for ShortMap<K, V> {
     }
 }
 
-impl<K: Ord, V> Index<&K> for ShortMap<K, V> {
+impl<K: Ord + Borrow<Q>, Q: Ord + ?Sized, V> Index<&Q> for ShortMap<K, V> {
     type Output = V;
 
-    fn index(&self, key: &K) -> &V {
+    fn index(&self, key: &Q) -> &V {
         self.get(key).expect("no entry found for key")
     }
 }

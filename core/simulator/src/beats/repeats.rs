@@ -9,6 +9,7 @@ use crate::sim::Sim;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, NodeList, TopicPartition};
 use kraftscope_protocol::note::Note;
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::wire::ErrorCode;
 
 /// The attempts that have been shown.
@@ -35,7 +36,7 @@ impl Repeats {
                 note => repeats.failures.extend(failure(note).map(|error| (node, error))),
             }
         }
-        candidates.sort_unstable();
+        candidates.order();
         if matches!(subject, Subject::Quorum | Subject::Voters(_)) {
             let repeated = candidates.windows(2).filter(|pair| pair[0] == pair[1]);
             candidates = repeated.map(|pair| pair[0]).collect();

@@ -9,7 +9,7 @@ use crate::parts::{self, countdown};
 use crate::picture::blend::MOVE;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Layer, Picture, Shape};
-use std::collections::BTreeMap;
+use kraftscope_core::short::ShortMap;
 
 /// How long an item takes to change, to appear and to disappear, and how long a crown flies, in milliseconds.
 const CHANGE_MS: f64 = 480.0;
@@ -28,7 +28,7 @@ pub struct Easing {
     /// The latest exact frame.
     last: Option<Picture>,
     /// The items that are changing, by their keys.
-    changes: BTreeMap<String, Change>,
+    changes: ShortMap<String, Change>,
     /// The items that are gone, and the crowns that fly, each with the time when that began.
     leaving: Vec<(Item, f64)>,
     crownings: Vec<(Crowning, f64)>,

@@ -14,10 +14,10 @@ use crate::script::{self, Phase, Script};
 use crate::{Snapshot, Stage, motion};
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::Offset;
+use kraftscope_core::short::ShortMap;
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::Time;
 use kraftscope_words::capital;
-use std::collections::BTreeMap;
 
 /// A smaller stage abbreviates its texts, so it is described as if it had this size.
 const MIN_ROOM: (f64, f64) = (1366.0, 640.0);
@@ -83,12 +83,12 @@ struct Line {
 /// The facts of a canvas, by the place that they are about.
 struct Outline<'c> {
     canvas: &'c Canvas<'c>,
-    lines: BTreeMap<Place, Vec<Line>>,
+    lines: ShortMap<Place, Vec<Line>>,
 }
 
 impl<'c> Outline<'c> {
     fn of(canvas: &'c Canvas<'c>) -> Outline<'c> {
-        let mut outline = Outline { canvas, lines: BTreeMap::new() };
+        let mut outline = Outline { canvas, lines: ShortMap::new() };
         let Some(meanings) = &canvas.meanings else { return outline };
         for (index, target) in canvas.picture.targets.iter().enumerate() {
             outline.add_target(target, meanings.roles.get(&index).copied());

@@ -10,12 +10,12 @@ use kraftscope_core::history::Replay;
 use kraftscope_core::id::TopicPartition;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::{LeaderChoice, Note};
+use kraftscope_core::short::ShortMap;
 use kraftscope_core::world::action::Action;
-use std::collections::BTreeMap;
 
 /// Explains the state that has taken the most time.
 pub(super) fn of_states(analysis: &Analysis<'_>, service: Service, intervals: &[Interval]) -> Option<String> {
-    let mut totals = BTreeMap::<&str, u64>::new();
+    let mut totals = ShortMap::<&str, u64>::new();
     for interval in intervals {
         *totals.entry(interval.state.name()).or_default() += interval.span().0;
     }

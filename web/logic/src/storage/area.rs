@@ -3,12 +3,12 @@
 pub(super) use crate::browser::Area;
 
 use crate::browser;
+use kraftscope_core::short::ShortMap;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 thread_local! {
     /// Replaces each area in a private page and in native tests.
-    pub(super) static MEMORY: RefCell<[BTreeMap<String, String>; 2]> = RefCell::default();
+    pub(super) static MEMORY: RefCell<[ShortMap<String, String>; 2]> = RefCell::default();
 }
 
 /// Whether the page must neither read nor write what other pages have stored.

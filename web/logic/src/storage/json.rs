@@ -3,10 +3,10 @@
 
 use crate::storage;
 use crate::storage::ReadError;
+use kraftscope_core::short::ShortMap;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
 
 /// Reads an entry whose format is at most `newest`. One that does not fit `T` counts as empty.
 pub(crate) fn read<T: DeserializeOwned + Default>(text: &str, newest: u64) -> Result<T, ReadError> {
@@ -38,7 +38,7 @@ pub(crate) fn lenient_list<'de, D: Deserializer<'de>, T: DeserializeOwned>(
 /// Like [`lenient_list`], for a map.
 pub(crate) fn lenient_map<'de, D: Deserializer<'de>, T: DeserializeOwned>(
     field: D,
-) -> Result<BTreeMap<String, T>, D::Error> {
+) -> Result<ShortMap<String, T>, D::Error> {
     let entries: serde_json::Map<String, Value> = lenient(field)?;
     Ok(entries
         .into_iter()

@@ -23,8 +23,9 @@ pub use work::{
 };
 
 use area::Area;
+use kraftscope_core::short::ShortMap;
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The only shared values that [`save`] writes. The latest choice in any tab wins.
 const PREFERENCES: [&str; 6] = ["lang", "letter-keys", "theme", "depth", "dock", "hosted-address"];
@@ -33,7 +34,7 @@ const PROBE_BYTES: usize = 1000;
 
 thread_local! {
     /// The values that [`save`] could not store.
-    static REFUSED: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
+    static REFUSED: RefCell<ShortMap<String, String>> = const { RefCell::new(ShortMap::new()) };
     /// Whether the browser accepted the latest run, or before that a probe.
     static HAS_SPACE: Cell<Option<bool>> = const { Cell::new(None) };
 }

@@ -2,8 +2,8 @@
 
 use super::area::{Area, MEMORY};
 use super::work::{UNSAVED, Unsaved};
+use kraftscope_core::short::ShortMap;
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::mem::swap;
 
 thread_local! {
@@ -15,8 +15,8 @@ thread_local! {
 #[derive(Default)]
 #[expect(missing_debug_implementations, reason = "an unsaved change is a closure")]
 pub struct Tab {
-    values: BTreeMap<String, String>,
-    unsaved: BTreeMap<String, Unsaved>,
+    values: ShortMap<String, String>,
+    unsaved: ShortMap<String, Unsaved>,
 }
 
 impl Tab {

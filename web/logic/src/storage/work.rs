@@ -8,9 +8,9 @@
 
 use super::area::{self, Area};
 use crate::browser;
+use kraftscope_core::short::ShortMap;
 use serde_json::Value;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 /// A kind of work, such as a lab's notebook. Its default is what a new user has.
 pub trait Work: Default + 'static {
@@ -54,7 +54,7 @@ pub(super) struct Unsaved {
 }
 
 thread_local! {
-    pub(super) static UNSAVED: RefCell<BTreeMap<String, Unsaved>> = RefCell::default();
+    pub(super) static UNSAVED: RefCell<ShortMap<String, Unsaved>> = RefCell::default();
 }
 
 /// The latest work, with this tab's unsaved changes. A text that cannot be read counts as no work.

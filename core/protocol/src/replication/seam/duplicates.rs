@@ -8,6 +8,7 @@ use crate::replication::disk::ReplicaLog;
 use crate::replication::producer_state::BatchMetadata;
 use crate::rule::{Point, Value};
 use crate::sequence::{BatchHeader, ProducerEpoch, ProducerId, Sequence};
+use crate::sort::Order;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -59,7 +60,7 @@ pub(in crate::replication) fn duplicate_inputs(
     for (&id, entry) in replica.producers.producers().iter() {
         recent.extend(entry.batches().iter().map(|known| (known, id, entry.epoch)));
     }
-    recent.sort_by_key(|(known, ..)| known.last_offset);
+    recent.order_by(|(known, ..)| known.last_offset);
     let recent = recent
         .iter()
         .map(|&(known, id, epoch)| batch(id, epoch, known.first_sequence(), known.last_sequence));

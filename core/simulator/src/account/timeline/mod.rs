@@ -12,6 +12,7 @@ use crate::history::{History, Position, Replay};
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, NodeList, TopicPartition};
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::{Span, Time};
 
 /// A shorter state is only a message on its way.
@@ -177,7 +178,7 @@ impl Lane {
     pub fn worst_of(lanes: &[&Lane]) -> Lane {
         let all = || lanes.iter().flat_map(|lane| &lane.intervals);
         let mut starts = Vec::from_iter(all().map(|interval| interval.start));
-        starts.sort_unstable();
+        starts.order();
         let mut worst = Lane::default();
         for start in starts {
             let current =

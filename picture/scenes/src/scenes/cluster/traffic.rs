@@ -17,10 +17,10 @@ use crate::picture::{Hit, Layer, Paint, Shape, icons};
 use crate::script::{Callout, Track, Trip};
 use kraftscope_core::beats::{Beat, Cargo, Pulse};
 use kraftscope_core::id::NodeKind;
+use kraftscope_core::short::ShortMap;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{ClusterView, FlightView, PartitionView};
 use kraftscope_words::caption::distinct;
-use std::collections::BTreeMap;
 
 /// The most messages in flight that are drawn.
 const MAX_FLIGHTS: usize = 48;
@@ -165,7 +165,7 @@ pub(crate) fn flights(
     let kind = |flight: &FlightView| (flight.from, flight.to, flight.api, flight.request);
     let is_held = |flight: &FlightView| flight.blocked && flight.deliver_at <= now;
     let held = view.flights.iter().filter(|flight| is_held(flight));
-    let latest: BTreeMap<_, _> = held.map(|flight| (kind(flight), flight.id)).collect();
+    let latest: ShortMap<_, _> = held.map(|flight| (kind(flight), flight.id)).collect();
     let flights = flights.filter(|flight| !is_held(flight) || latest.get(&kind(flight)) == Some(&flight.id));
     let all = flights.clone().filter(is_notable).chain(flights.filter(|flight| !is_notable(flight)));
     let shown: Vec<_> =

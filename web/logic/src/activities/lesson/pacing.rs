@@ -11,9 +11,9 @@ use crate::model::experiment;
 use crate::model::{Context, Model};
 use crate::run::reel::Timing;
 use kraftscope_core::beats::{Beat, Kind, Position};
+use kraftscope_core::short::ShortMap;
 use kraftscope_messages::demonstration::Moment;
 use kraftscope_tutorials::{Inline, count_words};
-use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
@@ -45,7 +45,7 @@ enum Familiarity {
 
 /// Where each text was first shown on each card. Texts that differ only in their numbers count as one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct ShownTexts(BTreeMap<(u32, usize), Position>);
+pub(super) struct ShownTexts(ShortMap<(u32, usize), Position>);
 
 /// [`ShownTexts`] as they are stored: the hash of each text, its card and its position.
 pub(crate) type SavedTexts = Vec<(u32, usize, Moment)>;
@@ -76,7 +76,7 @@ impl ShownTexts {
         let key = |card| (without_numbers(text), card);
         if self.0.get(&key(card)).is_some_and(|first| *first < at) {
             Familiarity::SameCard
-        } else if self.0.range(key(0)..key(card)).next().is_some() {
+        } else if self.0.keys().any(|other| (key(0)..key(card)).contains(other)) {
             Familiarity::EarlierCard
         } else {
             Familiarity::New

@@ -12,11 +12,11 @@ use crate::model::opening::OpenError;
 use crate::model::saved::{SavedStage, place_of};
 use crate::model::{ActivityMsg, Model, Msg};
 use kraftscope_core::history::History;
+use kraftscope_core::short::ShortMap;
 use kraftscope_messages::demonstration::Moment;
 use kraftscope_tutorials::Chapter;
 use kraftscope_tutorials::card_names::CardNames;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The kind under which it is stored.
@@ -39,7 +39,7 @@ pub(crate) struct SavedLesson {
     /// The progress on the open card.
     pub(crate) progress: Progress,
     /// The progress on the other cards that have any, by their labels.
-    pub(crate) others: BTreeMap<String, Progress>,
+    pub(crate) others: ShortMap<String, Progress>,
     pub(crate) parts: Vec<PartProgress>,
     pub(crate) shown_texts: SavedTexts,
     pub(crate) start: Option<Moment>,

@@ -11,6 +11,7 @@ use kraftscope_core::config::Acks;
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
 use kraftscope_core::id::{NodeId, Text, TopicId, TopicPartition};
 use kraftscope_core::node::{Command, TransactionCommand};
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, ProducerView};
 use kraftscope_core::world::action::{Action, show_acks};
@@ -122,7 +123,7 @@ fn keys_of(topic: TopicId, view: &ClusterView) -> Option<Vec<Text>> {
     let mut keys: Vec<Text> =
         logs().flat_map(|log| log.cells.iter().filter_map(|cell| Some(cell.record?.key))).collect();
     keys.retain(|key| !key.is_empty());
-    keys.sort_unstable();
+    keys.order();
     keys.dedup();
     keys.truncate(MAX_KEYS);
     let new = ["a", "b", "c", "d"].into_iter().filter_map(Text::new).find(|key| !keys.contains(key));

@@ -18,10 +18,10 @@ use crate::address::{Address, Place};
 use crate::i18n::Lang;
 use crate::run::player::Pace;
 use crate::run::session::Session;
+use kraftscope_core::short::ShortMap;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
 
 /// The number of the format.
 pub const FORMAT: u32 = 1;
@@ -40,7 +40,7 @@ pub struct SavedPage {
     /// The text of the homework that the student is working on.
     pub homework: Option<String>,
     /// What the screens have stored about their own state, by name.
-    pub views: BTreeMap<String, String>,
+    pub views: ShortMap<String, String>,
     pub shelf: SavedShelf,
     pub controls: Option<SavedControls>,
 }
@@ -169,7 +169,7 @@ impl Model {
             own: self.save_own_stage(),
             place: self.save_place(),
             homework: coursework.homework.as_ref().map(|homework| homework.text.to_string()),
-            views: BTreeMap::new(),
+            views: ShortMap::new(),
             shelf: shelf.save(),
             controls: Some(controls),
         }

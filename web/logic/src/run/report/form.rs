@@ -5,11 +5,11 @@ use crate::i18n::outcome::{self, LabelledLane, LaneKind, Tone};
 use crate::i18n::{Lang, t, tr};
 use kraftscope_core::account::{HarmKind, Track};
 use kraftscope_core::beats::{Position, Subject};
+use kraftscope_core::short::ShortMap;
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_scenes::Paint;
 use kraftscope_scenes::chart::{Bar, Chart, Entry, Header, LedgerLine, Part, Segment};
-use std::collections::BTreeMap;
 
 /// The axis is this many times as long as the lead-in, which shows the state before the first action.
 const LEAD_INS_PER_AXIS: u64 = 10;
@@ -23,7 +23,7 @@ pub struct Form {
     /// What is drawn.
     pub chart: Chart,
     /// Where a click leads.
-    pub destinations: BTreeMap<Part, Destination>,
+    pub destinations: ShortMap<Part, Destination>,
     /// The part of each run that is drawn.
     length: Span,
 }

@@ -99,7 +99,7 @@ fn a_run_opens_in_the_scene_in_which_it_was_saved() {
 fn a_plan_that_is_a_copy_stays_marked() {
     let mut page = other_browser("plan=blank");
     page.send(plan::PlanEditorMsg::AddText);
-    let (name, _) = plan::own_plans().pop_first().expect("a plan");
+    let (name, _) = plan::own_plans().into_iter().next().expect("a plan");
     plan::shelf::mark_as_copy(name.clone());
     let file = saved(&mut page);
     load_all(&mut other_browser("teach"), &file);

@@ -26,10 +26,10 @@ use crate::model::{Model, Notice, Overlay, PageMsg};
 use crate::{browser, storage};
 use file::FileError;
 use kinds::Kind;
+use kraftscope_core::short::ShortMap;
 use kraftscope_messages::files::File;
 use restore::Restore;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use work::Work;
 
 /// Messages for the dialog.
@@ -87,7 +87,7 @@ pub struct Choice {
     /// The file's pieces that are new or differ.
     pieces: Work,
     /// The names of those that differ, and whether each is selected for loading.
-    pub conflicts: BTreeMap<String, bool>,
+    pub conflicts: ShortMap<String, bool>,
 }
 
 /// Whether work can be saved and loaded. A course system and a live cluster keep their own state.
@@ -164,7 +164,9 @@ pub(super) fn update(screens: &mut Screens, msg: BackupMsg, cx: &mut Context<'_>
             Err(error) => Stage::Failed(error),
         },
         (BackupMsg::Toggle(name), Stage::Choosing(mut choice)) => {
-            choice.conflicts.entry(name).and_modify(|is_selected| *is_selected = !*is_selected);
+            if let Some(is_selected) = choice.conflicts.get_mut(&name) {
+                *is_selected = !*is_selected;
+            }
             Stage::Choosing(choice)
         }
         (BackupMsg::Replace, Stage::Choosing(Choice { mut pieces, conflicts })) => {
@@ -207,7 +209,7 @@ fn compare(screens: &mut Screens, mut pieces: Work, cx: &mut Context<'_>) -> Sta
         (work::PLAN, plan) if !plan.is_empty() => !plan::is_imported(plan, text),
         _ => drafts::kind_of_old_piece(name).is_none_or(|kind| !kind.drafts().contains(text)),
     });
-    let mut conflicts = BTreeMap::new();
+    let mut conflicts = ShortMap::new();
     for (name, text) in &pieces {
         // Drafts and plans are added beside those that are here.
         if let Some(own) = here.get(name)

@@ -10,13 +10,13 @@ use crate::model::shelf::Change;
 use crate::run::session::{Session, has_actions};
 use crate::screens::{assign, drafts, plan, shelf};
 use crate::storage;
+use kraftscope_core::short::ShortMap;
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_grading::Task;
 use kraftscope_tutorials::Chapter;
-use std::collections::BTreeMap;
 
 /// The text of each piece, by its name: a kind, and for most kinds a dot and a subject, as in `lab.vote`.
-pub(super) type Work = BTreeMap<String, String>;
+pub(super) type Work = ShortMap<String, String>;
 
 /// The user's own run.
 pub(super) const RUN: &str = "run";

@@ -4,8 +4,8 @@ use super::form::Form;
 use super::state::State;
 use crate::model::coursework::homework::{DrillAnswer, Work};
 use crate::screens::json;
+use kraftscope_core::short::ShortMap;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// The stored form of a [`State`].
 #[derive(Serialize, Deserialize)]
@@ -13,7 +13,7 @@ pub(super) struct StoredState {
     who: String,
     replies: Vec<(Option<usize>, String)>,
     #[serde(deserialize_with = "json::lenient_map")]
-    work: BTreeMap<String, StoredWork>,
+    work: ShortMap<String, StoredWork>,
     #[serde(rename = "handed-in", default, deserialize_with = "json::lenient")]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_handed_in: bool,
@@ -24,10 +24,10 @@ pub(super) struct StoredState {
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 struct StoredWork {
-    #[serde(deserialize_with = "json::lenient_map", skip_serializing_if = "BTreeMap::is_empty")]
-    chose: BTreeMap<String, usize>,
-    #[serde(deserialize_with = "json::lenient_map", skip_serializing_if = "BTreeMap::is_empty")]
-    goals: BTreeMap<String, String>,
+    #[serde(deserialize_with = "json::lenient_map", skip_serializing_if = "ShortMap::is_empty")]
+    chose: ShortMap<String, usize>,
+    #[serde(deserialize_with = "json::lenient_map", skip_serializing_if = "ShortMap::is_empty")]
+    goals: ShortMap<String, String>,
     #[serde(deserialize_with = "json::lenient", skip_serializing_if = "Option::is_none")]
     script: Option<String>,
     #[serde(deserialize_with = "json::lenient", skip_serializing_if = "Option::is_none")]

@@ -9,10 +9,10 @@ use crate::screens::json;
 use crate::storage::{ReadError, Work};
 use crate::{browser, storage};
 use kraftscope_core::digest::Digest;
+use kraftscope_core::short::ShortMap;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::Edits;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use std::hash::Hasher;
 
 const KEY: &str = "own-plans";
@@ -27,13 +27,13 @@ const MAX_REPLACED: usize = 200;
 struct Shelf {
     /// Each plan's text.
     #[serde(deserialize_with = "json::lenient_map")]
-    plans: BTreeMap<String, String>,
+    plans: ShortMap<String, String>,
     /// The fingerprints of its earlier versions, oldest first.
     #[serde(deserialize_with = "json::lenient_map")]
-    replaced: BTreeMap<String, Vec<String>>,
+    replaced: ShortMap<String, Vec<String>>,
     /// Whether it began as another version of a stored plan, so that the two may have the same title.
     #[serde(deserialize_with = "json::lenient_map")]
-    copies: BTreeMap<String, bool>,
+    copies: ShortMap<String, bool>,
 }
 
 /// How a plan that is being opened relates to the stored ones.
@@ -117,7 +117,7 @@ pub(super) fn with_id(text: &str, id: Option<u32>) -> Option<String> {
 }
 
 /// The text of each plan, including those that the browser has refused to store.
-pub fn plans() -> BTreeMap<String, String> {
+pub fn plans() -> ShortMap<String, String> {
     storage::read::<Shelf>(KEY).plans
 }
 
@@ -143,7 +143,7 @@ pub(super) fn other_version(name: &str, address: &str) -> Option<String> {
 /// How this text relates to the stored plan with this name, and to its copies. `None` if there is no such plan.
 pub(super) fn version_of(name: &str, text: &str) -> Option<Version> {
     let shelf = storage::read::<Shelf>(KEY);
-    let original = shelf.plans.get_key_value(name)?;
+    let original = shelf.plans.iter().find(|(other, _)| *other == name)?;
     let version = fingerprint(text)?;
     let copies = shelf.plans.iter().filter(|(name, _)| shelf.is_copy(name));
     let mut candidates = std::iter::once(original).chain(copies);

@@ -5,11 +5,11 @@ use super::{answers, material};
 use crate::i18n::Lang;
 use crate::model::coursework::challenges_file;
 use crate::screens::{Client, Context};
+use kraftscope_core::short::ShortMap;
 use kraftscope_messages::catalog::{Passage, PassageKind};
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_ranking::{Analyzer, Document, Index, lists};
 use kraftscope_tutorials::card_names::CardNames;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 const VOCABULARY: &str = "search/vocabulary.txt";
@@ -114,8 +114,8 @@ pub(super) fn current_key(key: &str) -> String {
 }
 
 /// The lists of a file, by the key of their passage.
-fn by_passage(file: &str) -> BTreeMap<String, Vec<&str>> {
-    let mut phrases: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+fn by_passage(file: &str) -> ShortMap<String, Vec<&str>> {
+    let mut phrases: ShortMap<String, Vec<&str>> = ShortMap::new();
     for (key, list) in lists(file) {
         phrases.entry(current_key(key)).or_default().extend(list);
     }
