@@ -1,7 +1,7 @@
 //! Extrapolates the growth of a run while nothing disturbs it, so that a hopeless run is refused early.
 //!
 //! The process's memory shows all growth, but only once the snapshots and the recent events have reached their bounds.
-//! The event log shows a part of it from the start.
+//! The event log and the records show a part of it from the start.
 
 use super::limits::{Limit, limits};
 use kraftscope_core::history::History;
@@ -24,6 +24,7 @@ pub(crate) struct Forecast {
     /// The bytes that the event log has kept so far.
     kept: u64,
     log: Trend,
+    records: Trend,
     process: Trend,
 }
 
@@ -47,10 +48,18 @@ impl Forecast {
         let Some((limit, until)) = limits().first().zip(until) else { return };
         let stretch = (history.now(), until);
         refuse_above(limit, 1, self.log.predict(stretch, self.kept, 0));
+        let deletes_records = history.genesis().deletes_records_within(until.since(Time::ZERO));
+        if !is_long && !deletes_records {
+            refuse_above(
+                limit,
+                1,
+                self.records.predict(stretch, self.kept + history.sim().record_bytes(), 0),
+            );
+        }
         if is_long && let Some(used) = limit.used() {
             let mut sample = limit.bytes / SAMPLE_DIVISOR;
             // The growth of such a run can slow down, which a short sample would miss.
-            if !history.genesis().deletes_records_within(until.since(Time::ZERO)) {
+            if !deletes_records {
                 sample = sample.min(MAX_SAMPLE_BYTES);
             }
             refuse_above(limit, MARGIN, self.process.predict(stretch, used, sample));

@@ -100,6 +100,11 @@ impl<R: Clone> Log<R> {
         self.truncations
     }
 
+    /// The memory that its entries take. It visits every chunk.
+    pub fn entry_bytes(&self) -> u64 {
+        self.chunks.iter().map(|chunk| size_of_val(&chunk.entries[..]) as u64).sum()
+    }
+
     /// The entry that holds `offset`, if the log has it. It may be a series that begins earlier.
     pub fn get(&self, offset: Offset) -> Option<&Entry<R>> {
         if offset < self.start || offset >= self.end {

@@ -60,6 +60,16 @@ impl Sim {
         }
     }
 
+    /// A lower bound on the memory that the partitions' records take. Followers can share it with their leader.
+    pub fn record_bytes(&self) -> u64 {
+        let brokers = self.world.slots.iter().filter_map(|slot| slot.process.as_ref()?.broker());
+        let led = brokers.flat_map(|broker| {
+            let leaders = broker.replicas.partitions().iter().filter(|(_, partition)| partition.is_leader());
+            leaders.filter_map(|(id, _)| broker.replicas.disk.replicas.get(id))
+        });
+        led.map(|replica| replica.log.entry_bytes()).sum()
+    }
+
     /// The approximate size of a snapshot of this cluster, in bytes.
     pub fn weight(&self) -> u64 {
         let of = |process: &Process| match process.broker() {
