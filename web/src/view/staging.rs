@@ -128,7 +128,10 @@ pub(crate) fn scene(model: &Model, session: &Session, frames: Frames, on: Callba
             && !model.is_recording(),
         decision: if std::ptr::eq(session, &model.session) { model.highlighted_decision() } else { None },
         settings: crate::input::menu::setting::changeable(model),
-        withholds_losses: model.profile().has_open_question && !has_knob,
+        withholds_losses: model
+            .activity
+            .lesson()
+            .map_or(model.profile().has_open_question, |state| state.awaits_answer_on_cluster() && !has_knob),
         hides_routine: experiment::is_between_beats(model)
             || demonstration::is_still(model)
             || has_knob

@@ -144,6 +144,7 @@ impl LessonState {
     fn answer(&mut self, cx: &mut Context, number: usize) -> Option<OpenStory> {
         self.open_question()?.answers.get(number)?;
         self.progress_mut().answer = Some(number);
+        self.contrast = self.run_contrast();
         let card = self.card_label();
         let awaits_act = self.open_act().is_some();
         cx.request(move |model| model.report_work(Work { chose: vec![(card, number)], ..Work::default() }));

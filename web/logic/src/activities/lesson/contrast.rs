@@ -11,8 +11,8 @@ use std::rc::Rc;
 /// The end of a story.
 #[derive(Debug, PartialEq)]
 pub struct Contrast {
-    /// The other rule.
-    pub title: String,
+    /// The other rule. `None` if that is the student's own answer.
+    pub title: Option<String>,
     /// Whether that is a setting which Kafka really has.
     pub is_setting: bool,
     /// What it has led to.
@@ -26,12 +26,15 @@ pub struct Contrast {
 }
 
 impl LessonState {
-    /// Runs the story that the card shows beside its conclusion. `None` if it has none.
+    /// Runs the story that the card shows beside its conclusion, if it has one. A student who has just watched
+    /// another story of the card gets that one instead.
     pub(super) fn run_contrast(&self) -> Option<Rc<Contrast>> {
-        let story = self.now().contrast()?;
+        let usual = self.now().contrast()?;
+        let chosen = self.progress().answer.and_then(|option| self.now().story(option));
+        let story = chosen.filter(|story| !story.is_deferred).unwrap_or(usual);
         let run = story.run(&self.lesson, self.index).ok()?;
         Some(Rc::new(Contrast {
-            title: story.contrast.clone()?,
+            title: story.contrast.clone(),
             is_setting: story.setting.is_some(),
             result: story.harm.clone(),
             snapshot: Snapshot::of(run.history.sim(), run.subject),
@@ -71,5 +74,22 @@ mod tests {
         assert_eq!([leader(&model.session.view()), leader(&contrast.snapshot.view)], [Some(1), Some(3)]);
         model.send(PresentMsg::Toggle);
         assert!(shown(&model).is_none());
+    }
+
+    #[test]
+    fn a_wrong_answer_with_a_story_of_its_own_replaces_the_usual_contrast() {
+        for (option, read) in [(0, 8), (2, 6)] {
+            let mut model = open(Lang::English, "01-partition", 1);
+            model.send(LessonMsg::Answer(option));
+            model.send(LessonMsg::Skip);
+            watch_all(&mut model, &mut Vec::new());
+            model.send(LessonMsg::Run);
+            watch_all(&mut model, &mut Vec::new());
+            let contrast = shown(&model).expect("a contrast");
+            assert_eq!(
+                (contrast.snapshot.view.consumers[0].consumed, contrast.title.is_some()),
+                (read, option == 0)
+            );
+        }
     }
 }

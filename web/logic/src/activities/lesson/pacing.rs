@@ -2,8 +2,8 @@
 //! A sentence that states a result comes after the motion instead.
 //!
 //! An explanation appears once per lesson, and a step that a card repeats is shortened. After [`MAX_UNATTENDED_MS`]
-//! without a press, playback waits on the last frame of a beat. A task plays on to its result, and waits only if it
-//! needs another action.
+//! without a press, playback waits on the last frame of a beat. A task plays briskly to its result, and waits only
+//! if it needs another action.
 
 use super::{LessonState, Sequel};
 use crate::i18n::caption::Caption;
@@ -29,6 +29,8 @@ const MAX_LEAD_MS: f64 = 2000.0;
 const REPEAT_SHARE: f64 = 0.6;
 /// The longest hold after a repeated step, in milliseconds.
 const MAX_REPEAT_HOLD_MS: f64 = 300.0;
+/// The longest hold while a student's own move plays out, in milliseconds.
+const MAX_ATTEMPT_HOLD_MS: f64 = 700.0;
 
 /// The time to read a text, in milliseconds.
 pub(super) fn reading_ms(text: &str) -> f64 {
@@ -137,7 +139,12 @@ impl LessonState {
         let step = cx.playlist().and_then(|playlist| playlist.step_of(&beat));
         // An author describes the last frame, and a folded step has the caption of its last beat.
         usual.is_caption_last |= shot.origin.is_some() || step.is_some_and(|step| step.caption.is_some());
-        cx.reel.timing = Some(self.timing(&beat, &caption, usual, has_lead));
+        let is_own_move = cx.playback.end().is_none() && self.is_acting() && !cx.presentation.is_on;
+        cx.reel.timing = Some(if is_own_move {
+            attempt_timing(&beat, usual)
+        } else {
+            self.timing(&beat, &caption, usual, has_lead)
+        });
         for text in [caption.sentence(), caption.why] {
             Rc::make_mut(&mut self.shown_texts).add(&text, self.index, beat.from);
         }
@@ -188,6 +195,13 @@ impl LessonState {
             wait_for_press(cx);
         }
     }
+}
+
+/// The student is waiting for the result of their move, so only a turning point is held for its caption.
+fn attempt_timing(beat: &Beat, usual: Timing) -> Timing {
+    let is_routine = !usual.is_caption_last && (beat.is_lapse() || beat.kind.is_traffic());
+    let hold = if is_routine { 0.0 } else { usual.hold.min(MAX_ATTEMPT_HOLD_MS) };
+    Timing { motion: usual.motion * REPEAT_SHARE, hold, ..usual }
 }
 
 /// Times a beat that playback has not found itself, such as an action's beat, before it plays.

@@ -1,7 +1,7 @@
 //! What a card marks in the picture, and what a click on a mark does: options, the targets of an act, or pins.
 
 use super::stops::{self, Stop};
-use super::{LessonMsg, LessonState};
+use super::{LessonMsg, LessonState, contrast};
 use crate::model::{Model, Msg, PresentMsg};
 use kraftscope_scenes::guess::{Guess, GuessStatus, MarkStyle};
 use kraftscope_tutorials::{CardAct, Target};
@@ -23,6 +23,10 @@ pub fn style(model: &Model) -> MarkStyle {
 /// The marks of the open card.
 pub fn guesses(model: &Model) -> Vec<Guess> {
     let Some(state) = model.activity.lesson() else { return Vec::new() };
+    // Half of the stage has no room for them.
+    if contrast::shown(model).is_some() {
+        return Vec::new();
+    }
     let names = model.session.names();
     if let Some(act) = shown_act(model) {
         let clicked = state.progress().clicked;

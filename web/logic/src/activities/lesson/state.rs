@@ -206,6 +206,15 @@ impl LessonState {
         if progress.answer.is_none() && !progress.is_waived { self.now().predict.as_ref() } else { None }
     }
 
+    /// Whether this card or a later one on the same cluster has an unanswered question.
+    pub fn awaits_answer_on_cluster(&self) -> bool {
+        let cards = self.lesson.cards.iter().zip(&self.cards).enumerate().skip(self.index);
+        let mut own = cards.take_while(|(index, (card, _))| *index == self.index || card.genesis.is_empty());
+        own.any(|(_, (card, progress))| {
+            card.predict.is_some() && progress.answer.is_none() && !progress.is_waived
+        })
+    }
+
     /// What the student is invited to do in the picture, between the answer and the script.
     pub fn open_act(&self) -> Option<CardAct> {
         if self.open_question().is_some() || self.progress().ran { None } else { self.now().act.clone() }

@@ -24,11 +24,12 @@ pub(crate) fn pane(model: &Model, send: &Dispatcher) -> Option<Html> {
         ..scene(model, &model.session, send.store().beside_frames.clone(), Callback::noop())
     };
     let own_title = if contrast.is_setting { "lesson.contrast.settings" } else { "lesson.contrast.kafka" };
+    let title = contrast.title.clone().unwrap_or_else(|| tr(model.lang, "lesson.contrast.chosen"));
     Some(html! {
         <>
             <p class="contrast-own">{ tr(model.lang, own_title) }</p>
-            <aside class="contrast" data-testid="contrast" aria-label={contrast.title.clone()}>
-                <p class="contrast-title">{ &contrast.title }</p>
+            <aside class="contrast" data-testid="contrast" aria-label={title.clone()}>
+                <p class="contrast-title">{ title }</p>
                 <div class="cmp-stage"><Scene ..other /></div>
                 <p class="contrast-result">{ runs(&contrast.result) }</p>
             </aside>
