@@ -1,5 +1,6 @@
 //! Searches for a run that violates an invariant, and shrinks it.
 
+use crate::SLICE_MS;
 use kraftscope_core::check::VoidReason;
 use kraftscope_messages::bug_search::{Finding, SearchProgress, SearchQuery, SearchReport, ShrinkProgress};
 use kraftscope_search::fault::Fault;
@@ -7,8 +8,6 @@ use kraftscope_search::hunt::{Found, Hunt, HuntSpec, HuntState};
 use kraftscope_search::shrink::Shrink;
 use kraftscope_search::violation::Excuse;
 
-/// The milliseconds of work between reports.
-const SLICE_MS: f64 = 150.0;
 /// The number of events between checks of the clock.
 const SLICE_EVENTS: u64 = 5_000;
 

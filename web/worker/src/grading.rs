@@ -1,5 +1,6 @@
-//! Creates a task's link, and grades answers by replaying them one at a time.
+//! Creates a task's link, and grades answers by replaying them.
 
+use crate::SLICE_MS;
 use kraftscope_grading::{Found, Gradebook, GradebookError, Grader, Mark, Submission, Task};
 use kraftscope_messages::Reply;
 use kraftscope_messages::files::File;
@@ -112,15 +113,21 @@ impl Grading {
         Ok(Ok(Grading { grader: grader(task)?, answers: found.answers, marks: Vec::new(), gradebook }))
     }
 
-    /// Replays the next answer.
-    pub(crate) fn advance(&mut self) -> Reply {
-        let Some(handed) = self.answers.get(self.marks.len()) else {
+    /// Replays the next answers, for one slice of time. `clock` returns milliseconds.
+    pub(crate) fn advance(&mut self, clock: &dyn Fn() -> f64) -> Reply {
+        if self.marks.len() == self.answers.len() {
             let task = self.grader.task().text();
             let marks = std::mem::take(&mut self.marks);
             let answers = self.answers.drain(..).map(|handed| handed.text.unwrap_or_default()).collect();
             return Reply::Graded(Graded::Marks { task, marks, answers, gradebook: self.gradebook });
-        };
-        self.marks.push(self.grader.grade(handed));
+        }
+        let began = clock();
+        for handed in &self.answers[self.marks.len()..] {
+            self.marks.push(self.grader.grade(handed));
+            if clock() - began >= SLICE_MS {
+                break;
+            }
+        }
         Reply::Replayed(self.marks.len(), self.answers.len())
     }
 }

@@ -22,6 +22,9 @@ pub use catalog::catalog_files;
 use kraftscope_messages::{Envelope, QrCode, Reply, Request, Response, Texts};
 use qrcodegen::QrCodeEcc;
 
+/// The milliseconds of work between two reports of a long job.
+const SLICE_MS: f64 = 150.0;
+
 /// The state that makes consecutive requests faster. Requests are self-contained, so the page may end a worker at any
 /// time.
 #[derive(Debug, Default)]
@@ -127,7 +130,7 @@ impl Job {
     pub fn advance(&mut self, clock: &dyn Fn() -> f64) -> Option<Envelope<Response>> {
         let mut work = self.work.take()?;
         let reply = match &mut work {
-            Work::Grading(grading) => grading.advance(),
+            Work::Grading(grading) => grading.advance(clock),
             Work::BugSearch(search) => Reply::BugSearch(search.advance(clock)),
             Work::Solve(drawing) => {
                 return Some(Envelope { id: self.id, body: whiteboard::solve(drawing, clock) });
