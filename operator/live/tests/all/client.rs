@@ -37,9 +37,14 @@ pub(crate) struct Client {
 
 impl Client {
     pub(crate) fn to(address: SocketAddr, name: &'static str) -> Client {
-        let stream = TcpStream::connect(address).expect("the server is listening");
+        Client::try_to(address, name).expect("the server is listening")
+    }
+
+    /// `None` if the broker is down.
+    pub(crate) fn try_to(address: SocketAddr, name: &'static str) -> Option<Client> {
+        let stream = TcpStream::connect(address).ok()?;
         stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout can be set");
-        Client { stream, name }
+        Some(Client { stream, name })
     }
 
     /// Sends a request. Returns `None` if the connection was closed.
