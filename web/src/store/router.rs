@@ -92,6 +92,10 @@ impl Router {
 
     /// Writes the page's current target to the URL if it has changed.
     pub(crate) fn turn(&self, model: &Model) {
+        // The entry is for the target that is still downloading, and not for what is shown meanwhile.
+        if model.assets.is_waiting() && self.has_history_entry.get() {
+            return;
+        }
         let place = model.place();
         let has_history_entry = self.has_history_entry.replace(false);
         let kind = model.entry_kind();

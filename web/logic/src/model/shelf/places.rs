@@ -6,6 +6,7 @@ use super::Shelf;
 use crate::address::Place;
 use crate::model::Model;
 use crate::model::saved::SavedPlace;
+use kraftscope_core::compare::Dimension;
 
 /// How much the remembered places may take together.
 const MAX_BYTES: usize = 100_000;
@@ -46,7 +47,11 @@ impl EntryKind {
         match self {
             EntryKind::Place => link,
             EntryKind::Class => format!("class {link}"),
-            EntryKind::OwnRun(_) => self.mark(),
+            // A link to a comparison opens above the same run, in an entry of its own.
+            EntryKind::OwnRun(_) => match place {
+                Some(Place::Run(text)) if Dimension::of_text(text).is_some() => self.mark() + " comparison",
+                _ => self.mark(),
+            },
         }
     }
 }
@@ -92,7 +97,8 @@ impl Model {
 
     /// Remembers what the current history entry shows, because the user may be about to leave it.
     pub fn remember_place(&mut self) {
-        let name = self.entry_kind().name(self.place().as_ref());
+        let link = self.place().unwrap_or_else(|| Place::Run(self.text()));
+        let name = self.entry_kind().name(Some(&link));
         if self.page.is_some() && !self.presentation.is_on {
             self.shelf.tab.places.retain(|(known, _)| *known != name);
         } else if !self.is_live() && !self.assets.is_waiting() {

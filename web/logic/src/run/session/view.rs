@@ -18,6 +18,9 @@ impl Session {
         let view = self.view.get_mut();
         if view.event != self.history.event() || view.now != self.history.now() {
             self.refresh();
+        } else {
+            // A run that is loaded with its cursor at the start has still gained events.
+            self.extend_marks();
         }
     }
 
