@@ -134,8 +134,9 @@ impl<V> PartitionMap<V> {
     /// Records the positions of the entries from this partition on.
     fn index_from(&mut self, first: TopicPartition) {
         let entries = &self.map.entries;
-        for position in entries.partition_point(|(id, _)| *id < first)..entries.len() {
-            self.index.0.set(entries[position].0, position);
+        let start = entries.partition_point(|(id, _)| *id < first);
+        for (position, (id, _)) in entries.iter().enumerate().skip(start) {
+            self.index.0.set(*id, position);
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::parts::gauges::severity;
 use crate::parts::{self, small_record};
 use crate::picture::icons::CROSS;
 use crate::picture::{Layer, Paint, Shape};
+use crate::state::insight::Insight;
 use crate::state::partitions::{crowned, high_watermark};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
@@ -75,6 +76,14 @@ pub(crate) fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, hea
     card
 }
 
+/// Names a producer's lost records, if they are few. The logs have no room for one whose offset is in use again.
+fn lost_values(scene: &Scene<'_, '_>, insight: &Insight) -> Option<String> {
+    const MAX_NAMED: u32 = 3;
+    let values = Vec::from_iter(insight.losses.iter().map(|loss| scene.stage.words.record(loss.value)));
+    let is_nameable = insight.lost <= MAX_NAMED && !values.is_empty() && !values.iter().any(String::is_empty);
+    is_nameable.then(|| scene.stage.count("acked.lost.named", values.join(", ")))
+}
+
 /// A producer's card.
 pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &ProducerView) -> Card {
     let mut card = client(scene, canvas, producer.id, producer.health);
@@ -107,7 +116,8 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     if losses > 0 {
         // A producer that has restarted counts its acknowledgements from zero.
         let key = if losses <= producer.acknowledged { "acked.lost" } else { "acked.lost.brief" };
-        let lost = Fact::new(canvas.stage.count(key, losses), Paint::Bad);
+        let text = lost_values(scene, &insight).unwrap_or_else(|| canvas.stage.count(key, losses));
+        let lost = Fact::new(text, Paint::Bad);
         card.facts.push(lost.or_brief(canvas.stage.count("acked.lost.brief", losses)));
     }
     if is_running {

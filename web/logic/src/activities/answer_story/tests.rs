@@ -81,7 +81,7 @@ fn a_story_that_would_give_a_later_answer_away_waits_for_the_ending() {
     model.send(LessonMsg::Answer(0));
     model.send(LessonMsg::Skip);
     let offers = |model: &Model| offered(model.activity.lesson().expect("a lesson"), false);
-    assert_eq!(offers(&model), []);
+    assert_eq!(offers(&model), [OpenStory(1, 1)], "only the other wrong answer");
     model.send(LessonMsg::Card(8));
     assert_eq!(offers(&model), [OpenStory(1, 0)]);
     assert_eq!(offered(model.activity.lesson().expect("a lesson"), true), [], "homework has open questions");

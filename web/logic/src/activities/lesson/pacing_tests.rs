@@ -186,7 +186,7 @@ fn after_a_single_step_the_main_button_continues() {
 fn the_first_lesson_has_no_caption_with_a_later_word() {
     let mut model = open(Lang::English, "01-partition", 3);
     let mut seen = Vec::new();
-    model.send(LessonMsg::Answer(0));
+    model.send(LessonMsg::Answer(2));
     watch_all(&mut model, &mut seen);
     let sentences: Vec<_> = seen.iter().map(|it| it.sentence.as_str()).collect();
     assert_eq!(

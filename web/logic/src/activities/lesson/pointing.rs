@@ -137,13 +137,13 @@ mod tests {
 
     #[test]
     fn a_guess_stays_marked_during_the_run_and_is_judged_after_it() {
-        let mut model = open(Lang::English, "03-leader-dies", 3);
-        assert_eq!(marks(&model), [(0, Open), (1, Open), (2, Open)]);
+        let mut model = open(Lang::English, "09-zombie-leader", 2);
+        assert_eq!(marks(&model), [(0, Open), (2, Open)]);
         point_at(&mut model, 2);
         assert_eq!(marks(&model), [(2, Chosen)]);
         model.send(LessonMsg::Skip);
-        assert_eq!(marks(&model), [(1, Right), (2, Wrong)]);
-        assert!(state(&model).record().contains("chose=successor:0"));
+        assert_eq!(marks(&model), [(0, Right), (2, Wrong)]);
+        assert!(state(&model).record().contains("writes:0"));
     }
 
     #[test]

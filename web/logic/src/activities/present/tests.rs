@@ -77,13 +77,13 @@ fn the_class_votes_before_the_cluster_acts() {
     }
     let event = model.session.event();
     model.send(PresentMsg::Vote(1));
-    model.send(PresentMsg::Vote(2));
+    model.send(PresentMsg::Vote(3));
     assert_eq!(
         (model.presentation.lecture.vote, stops::stop(&model), model.session.event()),
-        (Some(1), Some(Stop::Asked), event)
+        (Some(2), Some(Stop::Asked), event)
     );
     assert_eq!(on(&mut model), Some(Stop::Watched));
-    assert_eq!(model.activity.lesson().and_then(|lesson_state| lesson_state.progress().answer), Some(1));
+    assert_eq!(model.activity.lesson().and_then(|lesson_state| lesson_state.progress().answer), Some(2));
 }
 
 #[test]

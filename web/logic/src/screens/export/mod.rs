@@ -242,7 +242,7 @@ mod tests {
         };
         assert_eq!(export(&mut page), [false; 2]);
         assert_eq!(page.model.notice().map(|notice| notice.key), Some("export.unanswered"));
-        page.send(lesson::LessonMsg::Answer(0));
+        page.send(lesson::LessonMsg::Answer(2));
         assert_eq!(export(&mut page), [true; 2]);
     }
 

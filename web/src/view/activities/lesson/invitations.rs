@@ -49,7 +49,18 @@ pub(crate) fn story_buttons(
     let button = |story @ OpenStory(card, option): OpenStory| {
         let answer =
             state.lesson.cards[card].predict.iter().flat_map(|predict| &predict.answers[option].text);
-        let label = t(lang, "lesson.story.open", &[("answer", answer.map(Inline::text).collect())]);
+        let answer: String = answer.map(Inline::text).collect();
+        let label = t(lang, "lesson.story.open", &[("answer", answer.clone())]);
+        // On the summary, the answer alone would not recall its question.
+        let label = if card == state.index {
+            label
+        } else {
+            t(
+                lang,
+                "lesson.story.open.earlier",
+                &[("title", state.lesson.cards[card].title.clone()), ("answer", answer)],
+            )
+        };
         html! { <button class="story-open" data-testid="story-open" onclick={send.on_click(story)}>{ label }</button> }
     };
     stories::offered(state, is_homework).into_iter().map(button).collect()

@@ -45,6 +45,10 @@ fn every_press_of_a_class_is_found_again_after_the_sandbox_or_a_reload() {
     for press in 0..200 {
         page.send(PresentMsg::Advance(TimeMsg::Forward));
         page.model.complete_step();
+        // A class that leaves during a wrong answer's story returns to its question.
+        if page.model.activity.answer_story().is_some() {
+            continue;
+        }
         page.send(PresentMsg::Vote(2));
         let before = shown(&page);
         page.send(PresentMsg::Toggle);
