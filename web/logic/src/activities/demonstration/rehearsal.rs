@@ -159,8 +159,9 @@ impl Rehearsal {
             self.restart();
             self.was_presented = true;
         }
-        self.is_up_to_date = true;
+        // A pause makes the background a picture too.
         if !is_background(model) {
+            self.is_up_to_date = true;
             self.record(model);
         }
     }
