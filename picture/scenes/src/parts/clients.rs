@@ -116,9 +116,9 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     if losses > 0 {
         // A producer that has restarted counts its acknowledgements from zero.
         let key = if losses <= producer.acknowledged { "acked.lost" } else { "acked.lost.brief" };
-        let text = lost_values(scene, &insight).unwrap_or_else(|| canvas.stage.count(key, losses));
-        let lost = Fact::new(text, Paint::Bad);
+        let lost = Fact::new(canvas.stage.count(key, losses), Paint::Bad);
         card.facts.push(lost.or_brief(canvas.stage.count("acked.lost.brief", losses)));
+        card.facts.extend(lost_values(scene, &insight).map(|text| Fact::new(text, Paint::Bad)));
     }
     if is_running {
         card.facts.extend(parts::transaction(canvas, producer).map(Fact::from));

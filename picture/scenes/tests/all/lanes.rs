@@ -159,6 +159,7 @@ fn a_producer_shows_an_outdated_leader_and_keeps_its_losses() {
     let mut history = after_card("09-zombie-leader", 5);
     play(&mut history, &["send producer-1 orders-0; run 200ms"; 20].join(";"));
     assert_says(&history, PRODUCER, &["3 ", "lost"]);
+    assert!(texts_of(&still(&history, LAPTOP), Some(PRODUCER)).concat().contains("(rice, milk, eggs)"));
     assert!(!texts_of(&still(&history, LAPTOP), Some(NodeId::producer(2))).concat().contains("lost"));
 }
 
