@@ -7,17 +7,22 @@ use crate::model::coursework::name_of;
 use crate::model::coursework::record::Record;
 use kraftscope_tutorials::card_names::CardNames;
 
-/// Gives the open lesson the answers and goals that its `stored` record has gained since it was `known`.
+/// Gives the open lesson the answers and goals that its `stored` record has gained since it was `known`. The lesson
+/// may be beneath a story or a what-if.
 pub fn catch_up_lesson(model: &mut Model, stored: &str, known: Option<&str>) {
     // Homework and a class ask every question again.
     if model.presentation.is_on || model.homework_item().is_some() {
         return;
     }
-    let OpenActivity::Lesson(lesson_state) = &mut model.activity else { return };
-    if lesson_state.own.is_none() && lesson_state.chapter.name == name_of(stored) {
-        let mut record = Record::read(&lesson_state.record());
-        record.catch_up(stored, known);
-        lesson_state.take_results(&record);
+    for activity in model.stack_mut() {
+        if let OpenActivity::Lesson(lesson_state) = activity
+            && lesson_state.own.is_none()
+            && lesson_state.chapter.name == name_of(stored)
+        {
+            let mut record = Record::read(&lesson_state.record());
+            record.catch_up(stored, known);
+            lesson_state.take_results(&record);
+        }
     }
 }
 

@@ -84,6 +84,12 @@ impl Model {
         std::iter::once(&self.activity).chain(self.suspended.iter().rev().map(|below| &below.activity))
     }
 
+    /// The same activities, to change them.
+    pub fn stack_mut(&mut self) -> impl Iterator<Item = &mut OpenActivity> {
+        let beneath = self.suspended.iter_mut().rev().map(|below| &mut below.activity);
+        std::iter::once(&mut self.activity).chain(beneath)
+    }
+
     /// The stage of the user's own run.
     pub fn own_stage(&self) -> &Stage {
         self.suspended.first().map_or(&self.stage, |bottom| &bottom.stage)

@@ -286,9 +286,9 @@ impl Sequence {
     }
 }
 
-/// A backup with other commands in an incident, a *Start over* that waits for room, one that a tab misses, and
-/// a backup with a longer drill that waits for room.
-const REGRESSIONS: [u64; 4] = [25, 56, 112, 200];
+/// A backup with other commands in an incident, a *Start over* that waits for room, one that a tab misses,
+/// a backup with a longer drill that waits for room, and an answer while the other tab plays a story.
+const REGRESSIONS: [u64; 5] = [25, 56, 112, 200, 293];
 
 #[test]
 fn stored_work_survives_any_order_of_events() {
