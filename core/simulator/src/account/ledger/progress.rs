@@ -97,7 +97,8 @@ impl Progress {
         origin: Origin,
     ) {
         let shift = shift_of(series.offset, &series.record);
-        if contents.log.get(series.offset.0).is_none_or(|own| own.shift != shift) {
+        let is_replaced = contents.log.get(series.offset.0).is_none_or(|own| own.shift != shift);
+        if is_replaced && series.offset.0 < contents.end {
             let origin = Origin::new(origin.at, HarmCause::PositionPastTruncation);
             self.jumps.set(series.offset.0..series.end().0, origin);
         }

@@ -153,9 +153,12 @@ impl Readers {
                 continue;
             }
             let joined = subscription.join(reader, at.time, partitions);
-            let progress = partitions.entry(partition).readers.entry(reader).or_default();
+            let own = partitions.entry(partition);
+            let progress = own.readers.entry(reader).or_default();
             if let Some(previous) = previous.filter(|previous| *previous < offset) {
                 progress.advance(previous.0..offset.0, at);
+                // The response may have been on its way while the log was truncated.
+                progress.truncate(own.contents.end);
                 continue;
             }
             let is_first = progress.owner.replace(consumer).is_none();
