@@ -95,7 +95,7 @@ impl Account<'_> {
             harm: self.ledger().harms.iter().position(|harm| harm.partition == Some(partition)).map(Reverse),
             has_waiting_write: writes()
                 .flat_map(obstacles)
-                .any(|it| it.has_records && it.span() >= NOTICEABLE),
+                .any(|it| it.records_since.is_some() && it.span() >= NOTICEABLE),
             seconds: micros / Span::secs(1).0,
             has_new_leader: own.leader.len() > 1,
             has_new_members: own.isr.len() > 1 || own.replicas.len() > 1,

@@ -97,7 +97,8 @@ impl Obstacle {
         let longest = lane.intervals.iter().filter(is_in_the_way).max_by_key(|it| it.span())?;
         let is_constant = lane.intervals.iter().all(|it| it.state == longest.state);
         let length: u64 = lane.intervals.iter().map(|it| it.span().0).sum();
-        let is_notable = longest.has_records && longest.span() >= Span(length / 4).clamp(NOTICEABLE, LONG);
+        let is_notable =
+            longest.records_since.is_some() && longest.span() >= Span(length / 4).clamp(NOTICEABLE, LONG);
         (is_constant || is_notable)
             .then(|| Obstacle::new(partition, is_of_writes, longest.state, is_constant))
     }

@@ -216,7 +216,7 @@ pub(super) fn continuity(analysis: &Analysis<'_>) -> Option<String> {
         all.iter().flat_map(|it| it.stretches(Flow::Stopped)).filter(|stop| length(stop) >= SHORT_WAIT);
     let are_waits_known = analysis.view.producers.iter().all(|producer| producer.acks != Acks::Zero);
     let waited = analysis.account.waits().iter().map(|wait| wait.span()).max().unwrap_or_default();
-    Some(match stops.map(|stop| (stop.iter().any(|it| it.has_records), length(stop))).max() {
+    Some(match stops.map(|stop| (stop.iter().any(|it| it.records_since.is_some()), length(stop))).max() {
         None => analysis.say("flow.unbroken", &[]),
         Some((is_felt, _)) if waited < SHORT_WAIT && (are_waits_known || !is_felt) => {
             analysis.say("flow.brief.idle", &[])

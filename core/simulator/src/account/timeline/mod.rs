@@ -68,8 +68,8 @@ pub struct Interval {
     pub end: Time,
     /// The timeout whose own event ended it.
     pub expiry: Option<Expiry>,
-    /// Whether the client had a record to write or to read meanwhile.
-    pub has_records: bool,
+    /// When the client first had a record to write or to read meanwhile.
+    pub records_since: Option<Time>,
 }
 
 /// A timeout that has run out.
@@ -153,7 +153,7 @@ impl Lane {
                 continue;
             }
             last.end = interval.end;
-            last.has_records |= interval.has_records;
+            last.records_since = last.records_since.or(interval.records_since);
             if !is_fleeting {
                 last.state = interval.state;
                 last.remedy = interval.remedy;

@@ -100,7 +100,7 @@ impl TimelineTracker {
                     let lanes = self.timeline.partitions.get_mut(&partition).map(|own| &mut own.writes);
                     let own = lanes.into_iter().flatten().find(|(client, _)| *client == step.node);
                     if let Some(last) = own.and_then(|(_, lane)| lane.intervals.last_mut()) {
-                        last.has_records = true;
+                        last.records_since.get_or_insert(step.time);
                     }
                 }
                 _ => {}
@@ -205,11 +205,11 @@ impl Lane {
             }
             _ => self.stall = backlog.map(|backlog| (backlog.first, at.time)),
         }
-        let has_records = backlog.is_some();
+        let records_since = backlog.map(|_| at.time);
         if let Some(last) = self.intervals.last_mut() {
             last.end = at.time;
             if (last.state, last.remedy, last.client) == (state, status.remedy, client) {
-                last.has_records |= has_records;
+                last.records_since = last.records_since.or(records_since);
                 return state;
             }
             last.expiry = expiries.iter().copied().find(|expiry| last.is_ended_by(*expiry));
@@ -221,7 +221,7 @@ impl Lane {
             start: at,
             end: at.time,
             expiry: None,
-            has_records,
+            records_since,
         });
         state
     }

@@ -163,15 +163,15 @@ fn obstacles(stop: &Stop) -> Vec<TurningPoint> {
     }
     let mut lasting = Vec::from_iter(stop.intervals.iter().filter(|it| it.span() >= MIN_STOP));
     lasting.dedup_by_key(|it| it.state.name());
-    let is_news = |it: &&Interval| {
-        it.start.time > stop.noticed().time && (it.has_records || !service.access.is_write())
+    let changes = lasting.into_iter().filter(|it| it.start.time > stop.noticed().time);
+    let point = |it: &Interval| {
+        let met = if service.access.is_write() { it.records_since? } else { it.start.time };
+        Some(TurningPoint {
+            at: Position { time: met.max(it.start.time + MIN_STOP), ..it.start },
+            turn: Turn::Obstacle { service, state: it.state, has_peers },
+        })
     };
-    let changes = lasting.into_iter().filter(is_news);
-    let point = |it: &Interval| TurningPoint {
-        at: Position { time: it.start.time + MIN_STOP, ..it.start },
-        turn: Turn::Obstacle { service, state: it.state, has_peers },
-    };
-    changes.map(point).collect()
+    changes.filter_map(point).collect()
 }
 
 /// A copy that is on its way can still save what a broker has lost with its memory or its disk.

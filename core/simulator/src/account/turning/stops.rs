@@ -89,7 +89,7 @@ impl Stop {
     /// Whether a record had to wait. A reader without a leader has nothing to wait for, but it does poll.
     pub fn is_felt(&self) -> bool {
         matches!(self.service.access, Access::Reads(Some(_)))
-            || self.intervals.iter().any(|it| it.has_records)
+            || self.intervals.iter().any(|it| it.records_since.is_some())
     }
 
     /// Whether records have got through again. A stop also ends when its client does.
@@ -259,7 +259,7 @@ fn counted(outline: &[Interval], is_inherited: &dyn Fn(&Interval) -> bool) -> Ve
             *absence = Interval {
                 start: absence.start,
                 end: absence.end,
-                has_records: absence.has_records,
+                records_since: absence.records_since,
                 ..*next
             };
             *absence_known = known.max(next.start.time + FLEETING);
