@@ -102,15 +102,15 @@ impl Situation<'_> {
 
     pub(super) fn timeouts(&self) -> Vec<Assumption> {
         let (first, at) = self.election_start().unzip();
-        let leads = |node: NodeId| {
-            self.view.controllers.iter().any(|voter| {
-                voter.id == node && matches!(voter.role, QuorumRole::Leader | QuorumRole::Resigned)
-            })
+        let has_role = |node: NodeId, roles: &[QuorumRole]| {
+            self.view.controllers.iter().any(|voter| voter.id == node && roles.contains(&voter.role))
         };
         let mut rivals = self.running_voters();
-        rivals.retain(|node| at.is_some() || !leads(*node));
+        rivals.retain(|node| at.is_some() || !has_role(*node, &[QuorumRole::Leader, QuorumRole::Resigned]));
         let name = if at.is_some() { "timeout-first" } else { "timeout" };
-        let others = rivals.iter().filter(|node| Some(**node) != first);
+        // A timeout ends a pre-vote, and does not start the next one.
+        let would_stand = |node| at.is_some() || !has_role(node, &[QuorumRole::Prospective]);
+        let others = rivals.iter().filter(|node| Some(**node) != first && would_stand(**node));
         let mut assumptions: Vec<Assumption> =
             others.map(|&node| Assumption::new(name, &[node], Change::Timeout(node))).collect();
         if rivals.len() >= self.majority().max(2) && self.can_split(at) {

@@ -152,6 +152,10 @@ fn the_order_of_two_choices_does_not_change_the_result() {
             press(&mut model);
         }
         let offers = what_if_offers(&model).all;
+        // A knob has no what-ifs.
+        if offers.is_empty() {
+            continue;
+        }
         for _ in 0..6 {
             let pair = [(); 2].map(|()| &offers[rng.below(offers.len() as u32) as usize]);
             // A second value of a setting replaces the first.

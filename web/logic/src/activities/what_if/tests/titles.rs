@@ -7,7 +7,7 @@ use crate::activities::what_if::variation::Variation;
 use kraftscope_core::account::{self, are_connected, log_of, notes_after};
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, NodeKind, StepId, TopicPartition};
-use kraftscope_core::note::{LeaderChoice, Note};
+use kraftscope_core::note::{LeaderChoice, Note, VoteRefusal};
 use kraftscope_core::process::Process;
 use kraftscope_core::view::Health;
 
@@ -155,6 +155,16 @@ fn happens(route: &Route, assumption: &Assumption) -> Option<bool> {
         "split-vote" => {
             let mut candidacies = campaigns.filter(|log| matches!(log.note, Note::BecameCandidate { .. }));
             candidacies.next()?.note == candidacies.next()?.note
+        }
+        "stale-candidate" => {
+            notes().any(|log| matches!(log.note, Note::VoteRefused { reason: VoteRefusal::LogBehind, .. }))
+        }
+        "old-leader" => {
+            let truncations = notes().filter(|log| matches!(log.note, Note::MetadataLogTruncated { .. }));
+            !crashes(controller?) && truncations.map(|log| log.node).any(|node| node == controller)
+        }
+        "earlier-epoch" => {
+            crashes(controller?) && notes().any(|log| matches!(log.note, Note::ControllerActivated { .. }))
         }
         name => panic!("{name} needs a check"),
     })
