@@ -41,6 +41,8 @@ const MAX_HURRY: f64 = 32.0;
 const BRAKING_MS: f64 = 1200.0;
 /// How many times faster the time between two messages passes, in a scene where nothing else moves.
 const SKIPPING: f64 = 10.0;
+/// How long silence is skipped after slow motion, in a scene that moves only about this often.
+const CATCH_UP: Span = Span::secs(1);
 /// How far the clock wants to know the future in real time.
 const FORESIGHT: Span = Span::secs(3);
 
@@ -67,6 +69,8 @@ pub(crate) struct Clock {
     hurry: f64,
     /// Whether the scene draws no timer, so that it stands still between messages.
     pub(crate) skips_silence: bool,
+    /// Whether the scene moves so rarely that it stands still in slow motion.
+    pub(crate) catches_up: bool,
 }
 
 impl Clock {
@@ -84,6 +88,7 @@ impl Clock {
             last_change: time,
             hurry: 1.0,
             skips_silence: false,
+            catches_up: false,
         }
     }
 
@@ -222,7 +227,9 @@ impl Clock {
         // A message on a slow link must not speed up the others.
         let shortest = spans.clone().fold(f64::INFINITY, f64::min);
         let mean = spans.sum::<f64>() / self.news.len().max(1) as f64;
-        let rate = if self.skips_silence && self.news.is_empty() && self.pulses.is_empty() {
+        let is_catching_up = self.catches_up && self.time().since(self.last_change) < CATCH_UP;
+        let rate = if (self.skips_silence || is_catching_up) && self.news.is_empty() && self.pulses.is_empty()
+        {
             REAL_TIME * self.hurry.max(SKIPPING)
         } else if self.news.is_empty() {
             REAL_TIME * self.hurry

@@ -84,6 +84,7 @@ impl Flow {
             self.is_over = false;
         }
         self.clock.skips_silence = subject == Subject::Metadata && session.genesis().mode == Mode::ZooKeeper;
+        self.clock.catches_up = matches!(subject, Subject::Log(_) | Subject::Logs);
         let mut has_time = true;
         while has_time && !self.is_over && self.scout.position().time < self.clock.foresight() {
             (0..EVENTS_PER_CHECK).for_each(|_| self.examine_event(session));
