@@ -45,8 +45,9 @@ static STATEMENTS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
     let unchecked: BTreeSet<&str> =
         list.lines().filter(|line| !line.starts_with('#')).flat_map(str::split_whitespace).collect();
     let keys = transcript::keys().filter(|key| key.starts_with("beat.") || key.starts_with("scene."));
-    // The module `metadata` audits the texts of its scene.
-    keys.filter(|key| !unchecked.contains(key) && !key.contains(".meta.")).collect()
+    // The module `metadata` audits the texts of its scene. An early lesson's text rewords the one with the same key.
+    let is_elsewhere = |key: &str| key.contains(".meta.") || key.starts_with("scene.early.");
+    keys.filter(|key| !unchecked.contains(key) && !is_elsewhere(key)).collect()
 });
 
 /// A beat, and the cluster before and after it.
