@@ -40,6 +40,10 @@ pub(super) fn picture(model: &Model) -> Picture {
     model.still().draw(Lang::English, (1200.0, 600.0))
 }
 
+fn only_in(picture: &Picture, other: &Picture) -> Vec<String> {
+    picture.items.iter().filter(|item| !other.items.contains(item)).map(|item| format!("{item:?}")).collect()
+}
+
 fn pick<T: Clone>(rng: &mut Rng, all: &[T]) -> T {
     all[rng.below(all.len() as u32) as usize].clone()
 }
@@ -66,7 +70,9 @@ fn compare(model: &Model, steps: &[String]) -> bool {
     if is_idle && steps.last().is_some_and(|keys| keys.contains("Back")) {
         assert!(other.still().now == model.still().now, "another cluster: {steps:?}");
     } else {
-        assert!(picture(&other) == picture(model), "another picture at '{}': {steps:?}", text(model));
+        let [copy, own] = [&other, model].map(picture);
+        let changes = [only_in(&copy, &own), only_in(&own, &copy)];
+        assert!(copy == own, "another picture at '{}': {steps:?}\n{changes:#?}", text(model));
     }
     has_result
 }
