@@ -29,8 +29,9 @@ pub struct Playback {
 impl Model {
     /// Does what the red button says. An earlier press gets its result first, because each part of the story needs the one before.
     pub(super) fn follow_suggestion(&mut self) {
+        // An action gets its caption only if the cluster already runs continuously.
+        self.finish_beat();
         if welcome::has_begun(self.session.history()) {
-            self.finish_beat();
             for _ in 0..MAX_PART_BEATS {
                 if self.result_of_press().is_none() {
                     self.start_beat(|| true);
@@ -41,6 +42,7 @@ impl Model {
         }
         if let Some(suggestion) = self.suggestion() {
             self.show_scene(suggestion.subject());
+            self.playback.play();
             self.act(&[suggestion.action()]);
             self.playback.play();
         }
@@ -137,6 +139,7 @@ mod tests {
     use super::*;
     use crate::i18n::Lang;
     use crate::model::{PageMsg, Theme};
+    use crate::run::player::Pace;
     use kraftscope_core::id::{NodeId, Offset};
     use kraftscope_core::time::Span;
     use kraftscope_scenes::Stage;
@@ -167,6 +170,23 @@ mod tests {
                 check(footage, beats, Some(before));
             }
             assert_eq!(failover.last().map(|footage| footage.beat.kind), Some(Kind::Leader));
+        }
+    }
+
+    #[test]
+    fn a_press_during_the_last_recorded_beat_gets_its_caption_even_after_a_pause() {
+        for is_paused in [false, true] {
+            let mut model = continued(2, None, 100.0);
+            model.player.pace = Pace::Continuous(1.0);
+            assert!(model.reel.is_moving());
+            if is_paused {
+                model.playback.interrupt();
+            }
+            model.update(ActMsg::FollowSuggestion.into());
+            for _ in 0..10 {
+                model.pass(16.0, || true);
+            }
+            assert_eq!(model.ticket().expect("the cluster runs").caption.sentence(), "Broker 1 crashes.");
         }
     }
 
