@@ -3,7 +3,7 @@
 use super::*;
 use kraftscope_core::rng::Rng;
 use kraftscope_core::time::Span;
-use kraftscope_scenes::Picture;
+use kraftscope_scenes::{Item, Picture};
 
 const SCENES: [&str; 3] = ["partition orders-0", "cluster", "quorum"];
 
@@ -40,8 +40,12 @@ pub(super) fn picture(model: &Model) -> Picture {
     model.still().draw(Lang::English, (1200.0, 600.0))
 }
 
-fn only_in(picture: &Picture, other: &Picture) -> Vec<String> {
-    picture.items.iter().filter(|item| !other.items.contains(item)).map(|item| format!("{item:?}")).collect()
+/// The picture's items without their keys and their order.
+fn drawing(model: &Model) -> Vec<String> {
+    let unnamed = |item: Item| format!("{:?}", Item { key: Default::default(), ..item });
+    let mut items = Vec::from_iter(picture(model).items.into_iter().map(unnamed));
+    items.sort();
+    items
 }
 
 fn pick<T: Clone>(rng: &mut Rng, all: &[T]) -> T {
@@ -66,13 +70,15 @@ fn compare(model: &Model, steps: &[String]) -> bool {
     assert_eq!(text(&other), text(model), "{steps:?}");
     assert_eq!(experiment::prompt_buttons(&other), experiment::prompt_buttons(model), "{steps:?}");
     // The heartbeats that an idle beat draws depend on where it began, which a step back can only estimate.
-    let is_idle = model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Idle);
-    if is_idle && steps.last().is_some_and(|keys| keys.contains("Back")) {
+    // In a wait, only their numbering does.
+    let has_gone_back = steps.last().is_some_and(|keys| keys.contains("Back"));
+    let kind = model.reel.shot().map(|shot| shot.beat.kind);
+    if has_gone_back && kind == Some(Kind::Idle) {
         assert!(other.still().now == model.still().now, "another cluster: {steps:?}");
+    } else if has_gone_back && kind == Some(Kind::Wait) {
+        assert_eq!(drawing(&other), drawing(model), "another picture of a wait: {steps:?}");
     } else {
-        let [copy, own] = [&other, model].map(picture);
-        let changes = [only_in(&copy, &own), only_in(&own, &copy)];
-        assert!(copy == own, "another picture at '{}': {steps:?}\n{changes:#?}", text(model));
+        assert!(picture(&other) == picture(model), "another picture at '{}': {steps:?}", text(model));
     }
     has_result
 }
