@@ -119,7 +119,8 @@ fn enter(page: &Page, id: &str) -> Result<()> {
 fn answers(page: &mut Page) -> Result<()> {
     page.open("#lesson=03-leader-dies&card=2")?;
     reach(page, "answer-0")?;
-    page.press(&["ArrowDown", "ArrowDown", "ArrowUp", "Enter"])?;
+    // The first option's story waits for the last card.
+    page.press(&["ArrowDown", "ArrowUp", "Enter"])?;
     page.wait_until(&format!("({FOCUS}) === 'lesson-skip'"))?;
     enter(page, "lesson-skip")?;
     page.wait_until(

@@ -133,10 +133,10 @@ fn votes(page: &mut Page) -> Result<()> {
     let notes = page.js_text(&format!("{NOTES}.innerText"))?;
     let reasons = page.js_number(&format!("{NOTES}.querySelectorAll('li small').length"))?;
     ensure!(reasons == 3.0 && !notes.contains('{'), "the notes lack the reasons or a figure: {notes}");
-    page.press(&["1"])?;
-    page.wait_until("document.querySelector('[data-testid=vote-1]').ariaChecked === 'true'")?;
-    page.click("vote-2")?;
+    page.press(&["2"])?;
     page.wait_until("document.querySelector('[data-testid=vote-2]').ariaChecked === 'true'")?;
+    page.click("vote-1")?;
+    page.wait_until("document.querySelector('[data-testid=vote-1]').ariaChecked === 'true'")?;
     ensure!(page.js_text(STOP)? == "asked", "a vote has shown the answer");
     is_readable(page)?;
     page.press(&["b"])?;
@@ -148,7 +148,7 @@ fn votes(page: &mut Page) -> Result<()> {
     page.click("present-back")?;
     page.wait_until(&format!("{STOP} === 'asked'"))?;
     page.run("document.activeElement.blur()", &[])?;
-    page.press(&["2", " "])?;
+    page.press(&["1", " "])?;
     page.wait_long_until(
         "document.querySelector('.strip-result[data-verdict=wrong] + [data-verdict=right]')",
     )?;

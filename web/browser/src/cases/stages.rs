@@ -164,7 +164,8 @@ fn keeps_panels_apart(page: &mut Page) -> Result<()> {
             ensure_apart(page, ".side.right", name)?;
         }
     }
-    page.run("location.hash = 'lesson=03-leader-dies&card=1'", &[])?;
+    // This card has no second picture, whose edge would take some of a phone's width.
+    page.run("location.hash = 'lesson=05-acknowledged-and-lost&card=1'", &[])?;
     page.wait_until("document.querySelector('[data-testid=before]')")?;
     page.run("kraftscope.play()", &[])?;
     page.wait_long_until("document.querySelector('.prose-more')")?;
