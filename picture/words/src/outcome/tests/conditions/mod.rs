@@ -15,7 +15,7 @@ use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView, ReplicaView};
-use kraftscope_core::world::action::Action;
+use kraftscope_core::world::action::{self, Action};
 use test_support::sentences::{Sentence, can_talk};
 
 const PRODUCER: NodeId = NodeId::producer(1);
@@ -43,7 +43,10 @@ fn crashed(mut sim: Sim, nodes: impl IntoIterator<Item = NodeId>) -> Sim {
 /// Whether a new record with `acks=all` is acknowledged within 70 s.
 fn takes_writes(mut sim: Sim) -> bool {
     sim.apply(Action::Call(PRODUCER, Command::SetAcks(Acks::All))).expect("a producer");
-    // The sentence is about the partition, so the producer starts without its earlier failures.
+    // The sentence is about the partition, so the producer starts without its earlier failures. It needs no producer
+    // ID, for which it might ask a broker that is cut off from the controller.
+    let setting = action::parse("set producer-1 enable.idempotence false", &sim.world().names(), PRODUCER);
+    sim.apply(setting.expect("a setting")[0]).expect("a producer");
     sim.apply(Action::Crash(PRODUCER, Loss::Nothing)).expect("a producer");
     sim.apply(Action::Start(PRODUCER)).expect("a producer");
     let send = Command::Send {
