@@ -165,10 +165,8 @@ fn keeps_panels_apart(page: &mut Page) -> Result<()> {
         }
     }
     // This card has no second picture, whose edge would take some of a phone's width.
-    page.run("location.hash = 'lesson=05-acknowledged-and-lost&card=1'", &[])?;
-    page.wait_until("document.querySelector('[data-testid=before]')")?;
-    page.run("kraftscope.play()", &[])?;
-    page.wait_long_until("document.querySelector('.prose-more')")?;
+    page.run("location.hash = 'lesson=06-epochs-all-the-way-down&card=1'", &[])?;
+    page.wait_until("document.querySelector('.prose-more')")?;
     page.click_css(".prose-more > summary")?;
     for name in ["phone", "tablet", "laptop"] {
         page.look(window(name)?)?;
