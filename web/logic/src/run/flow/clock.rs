@@ -67,10 +67,18 @@ pub(crate) struct Clock {
     last_change: Time,
     /// How many times faster than real time a wait runs.
     hurry: f64,
-    /// Whether the scene draws no timer, so that it stands still between messages.
-    pub(crate) skips_silence: bool,
-    /// Whether the scene moves so rarely that it stands still in slow motion.
-    pub(crate) catches_up: bool,
+    pub(crate) silence: Silence,
+}
+
+/// What happens to the time between two messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Silence {
+    /// It plays, because the scene's timers move.
+    Played,
+    /// It is skipped after slow motion, because the scene moves too rarely.
+    SkippedAfterNews,
+    /// It is skipped, because the scene draws no timer.
+    Skipped,
 }
 
 impl Clock {
@@ -87,8 +95,7 @@ impl Clock {
             traffic_until: Time::ZERO,
             last_change: time,
             hurry: 1.0,
-            skips_silence: false,
-            catches_up: false,
+            silence: Silence::Played,
         }
     }
 
@@ -227,9 +234,12 @@ impl Clock {
         // A message on a slow link must not speed up the others.
         let shortest = spans.clone().fold(f64::INFINITY, f64::min);
         let mean = spans.sum::<f64>() / self.news.len().max(1) as f64;
-        let is_catching_up = self.catches_up && self.time().since(self.last_change) < CATCH_UP;
-        let rate = if (self.skips_silence || is_catching_up) && self.news.is_empty() && self.pulses.is_empty()
-        {
+        let skips_silence = match self.silence {
+            Silence::Played => false,
+            Silence::SkippedAfterNews => self.time().since(self.last_change) < CATCH_UP,
+            Silence::Skipped => true,
+        };
+        let rate = if skips_silence && self.news.is_empty() && self.pulses.is_empty() {
             REAL_TIME * self.hurry.max(SKIPPING)
         } else if self.news.is_empty() {
             REAL_TIME * self.hurry

@@ -6,7 +6,7 @@ pub(crate) mod ticker;
 
 use super::session::Session;
 use crate::i18n::caption::Caption;
-use clock::Clock;
+use clock::{Clock, Silence};
 use kraftscope_core::account::Passage;
 use kraftscope_core::beats::{Content, Hop, Position, Scout, Subject};
 use kraftscope_core::mode::Mode;
@@ -83,8 +83,11 @@ impl Flow {
             self.subject = subject;
             self.is_over = false;
         }
-        self.clock.skips_silence = subject == Subject::Metadata && session.genesis().mode == Mode::ZooKeeper;
-        self.clock.catches_up = matches!(subject, Subject::Log(_) | Subject::Logs);
+        self.clock.silence = match subject {
+            Subject::Metadata if session.genesis().mode == Mode::ZooKeeper => Silence::Skipped,
+            Subject::Log(_) | Subject::Logs => Silence::SkippedAfterNews,
+            _ => Silence::Played,
+        };
         let mut has_time = true;
         while has_time && !self.is_over && self.scout.position().time < self.clock.foresight() {
             (0..EVENTS_PER_CHECK).for_each(|_| self.examine_event(session));
