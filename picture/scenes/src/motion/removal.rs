@@ -49,7 +49,7 @@ pub(super) fn find(script: &Script, start: &Canvas<'_>) -> Vec<Removal> {
 /// A new record passes through the outlines of lost ones. Their values fade while one of these `tokens` is over them.
 pub(super) fn clear_way(picture: &mut Picture, tokens: &[Rect]) {
     for item in picture.items.iter_mut().filter(|item| item.key.starts_with(parts::LOST_KEY)) {
-        let Some((_, value)) = item.texts().next() else { continue };
+        let Some(value) = item.texts().map(|(_, area)| area).reduce(Rect::union) else { continue };
         let level = tokens.iter().filter(|token| token.y < value.bottom() && value.y < token.bottom());
         let gaps = level.map(|token| (token.x - value.right()).max(value.x - token.right()));
         let opacity = within(gaps.fold(FADING_DISTANCE, f64::min), (0.0, FADING_DISTANCE));

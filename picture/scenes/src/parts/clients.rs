@@ -22,6 +22,8 @@ use kraftscope_words::caption::rounded;
 /// The diameter of the sign on an unreadable record, and the scale of its cross.
 const BADGE: f64 = 18.0;
 const BADGE_ICON: f64 = 0.6;
+/// The most lost records that a producer's card names.
+const MAX_NAMED: u32 = 3;
 
 /// What holds this client up at the moment if it is running, and how much of the bar under it is filled.
 fn holdup(
@@ -78,10 +80,23 @@ pub(crate) fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, hea
 
 /// Names a producer's lost records, if they are few. The logs have no room for one whose offset is in use again.
 fn lost_values(scene: &Scene<'_, '_>, insight: &Insight) -> Option<String> {
-    const MAX_NAMED: u32 = 3;
     let values = Vec::from_iter(insight.losses.iter().map(|loss| scene.stage.words.record(loss.value)));
     let is_nameable = insight.lost <= MAX_NAMED && !values.is_empty() && !values.iter().any(String::is_empty);
     is_nameable.then(|| scene.stage.count("acked.lost.named", values.join(", ")))
+}
+
+/// Names the records that a producer with `acks=0` has sent in vain. It has no other sign of them.
+fn unstored_values(scene: &Scene<'_, '_>, producer: NodeId, insight: &Insight) -> Option<Fact> {
+    let mut requests = scene.view.flights.iter().filter(|flight| flight.from == producer);
+    if scene.belief.is_some() || requests.any(|flight| flight.api == Api::Produce.name()) {
+        return None;
+    }
+    let values = Vec::from_iter(insight.unstored.iter().map(|value| scene.stage.words.record(*value)));
+    let count = scene.stage.count("sent.unstored.brief", values.len());
+    let is_nameable = values.len() <= MAX_NAMED as usize && !values.iter().any(String::is_empty);
+    let text =
+        if is_nameable { scene.stage.count("sent.unstored", values.join(", ")) } else { count.clone() };
+    (!values.is_empty()).then(|| Fact::new(text, Paint::Bad).or_brief(count))
 }
 
 /// A producer's card.
@@ -121,6 +136,7 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
         card.facts.extend(lost_values(scene, &insight).map(|text| Fact::new(text, Paint::Bad)));
     }
     if is_running {
+        card.facts.extend(unstored_values(scene, producer.id, &insight));
         card.facts.extend(parts::transaction(canvas, producer).map(Fact::from));
     }
     let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();

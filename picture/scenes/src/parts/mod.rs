@@ -236,13 +236,20 @@ pub(crate) const LOST_KEY: &str = "record lost";
 pub(crate) fn lost_record(canvas: &Canvas<'_>, area: Rect, value: &str) -> Vec<Shape> {
     let size =
         if width_of(value, canvas.fonts.text) < area.w { canvas.fonts.text } else { canvas.fonts.small };
-    let text = Shape::text(area.middle(), value, size, Paint::Bad).centred().fitted(area.w);
+    let small = canvas.fonts.small;
+    // Without the word, an outline in a log looks like a stored record.
+    let has_label = area.h >= line_height(size) + line_height(small);
+    let middle = area.middle().by(0.0, if has_label { -line_height(small) / 2.0 } else { 0.0 });
+    let text = Shape::text(middle, value, size, Paint::Bad).centred().fitted(area.w);
     let width = text.text_area().map_or(0.0, |text| text.w);
-    vec![
-        empty_outline(area),
-        text,
-        Shape::rect(Rect::around(area.middle().by(0.0, 1.0), width, 1.0), 0.0, Paint::Bad),
-    ]
+    let stroke = Shape::rect(Rect::around(middle.by(0.0, 1.0), width, 1.0), 0.0, Paint::Bad);
+    let mut shapes = vec![empty_outline(area), text, stroke];
+    if has_label {
+        let below = area.middle().by(0.0, line_height(size) / 2.0);
+        let label = Shape::text(below, canvas.stage.text("lost.label"), small, Paint::Bad);
+        shapes.push(label.bold().centred().fitted(area.w));
+    }
+    shapes
 }
 
 /// The outline of a record that is gone.

@@ -23,6 +23,8 @@ pub(crate) struct Insight {
     pub(crate) cached_leader: Option<NodeId>,
     /// How many records a producer with `acks=0` has created. It has no acknowledgements to count.
     pub(crate) created: u32,
+    /// The values of those that have left it and are in no log, while the logs are short enough to tell.
+    pub(crate) unstored: Vec<Text>,
     /// How many records were acknowledged to a producer and are lost. Zero if that is unknown.
     pub(crate) lost: u32,
     /// Those of them that no broker's log has.
@@ -118,6 +120,7 @@ impl Insight {
             Some(Process::Producer(producer)) => Insight {
                 cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
                 created: if producer.acks == Acks::Zero { producer.next_value } else { 0 },
+                unstored: unstored(sim, slot.id, producer),
                 waiting_value: first_open(producer).map(|serial| sim.value_of(slot.id, serial)),
                 lacks_idempotence: producer.acks == Acks::All
                     && !sim.settings_of(slot.id).enable_idempotence.is_on(),
@@ -144,6 +147,28 @@ fn first_open(producer: &Producer) -> Option<u32> {
     let sent =
         producer.in_flight.iter().flat_map(|request| &request.batches).filter_map(|sent| sent.batch.as_ref());
     sent.chain(producer.accumulator.queues.values().flatten()).map(|batch| batch.first()).min()
+}
+
+fn unstored(sim: &Sim, id: NodeId, producer: &Producer) -> Vec<Text> {
+    if producer.acks != Acks::Zero || producer.next_value > crate::CELLS {
+        return Vec::new();
+    }
+    let mut serials = Vec::from_iter(0..first_open(producer).unwrap_or(producer.next_value));
+    for (_, replica) in sim.world().slots.iter().flat_map(|slot| slot.logs().replicas.iter()) {
+        let log = &replica.log;
+        let mut stored = 0;
+        for (_, entry) in log.series(log.start(), log.end()).take(crate::CELLS as usize) {
+            let record = entry.body;
+            stored += u64::from(record.count);
+            let own = record.value..record.value.saturating_add(record.count);
+            serials.retain(|serial| record.producer != id || !own.contains(serial));
+        }
+        // The rest is deleted, compacted or too far on.
+        if stored < log.end().0 {
+            return Vec::new();
+        }
+    }
+    serials.into_iter().map(|serial| sim.value_of(id, serial)).collect()
 }
 
 fn retention_bytes(sim: &Sim, subject: Subject) -> Option<u64> {

@@ -289,6 +289,24 @@ fn a_producer_counts_its_lost_records() {
 }
 
 #[test]
+fn a_producer_without_acknowledgements_names_a_record_that_is_in_no_log() {
+    let genesis =
+        "brokers 2; topic orders replicas 2 first-broker 1; producer topics orders interval 0ms acks 0";
+    let mut history = cluster(Mode::KRaft, 1, genesis);
+    let named = |history: &History| {
+        let picture = still(history, DESKTOP, Viewer::default());
+        texts(&picture).into_iter().map(|(text, _)| text.to_string()).find(|text| text.contains("in no log"))
+    };
+    play(
+        &mut history,
+        "send producer-1 orders-0 - 1; run 1s; send producer-1 orders-0 - 1; until note BatchSent",
+    );
+    assert_eq!(named(&history), None, "one is stored, and one is on its way");
+    play(&mut history, "crash broker-1; run 15s");
+    assert_eq!(named(&history).as_deref(), Some("in no log: jam"));
+}
+
+#[test]
 fn an_open_question_withholds_a_loss_while_the_old_leader_has_the_record() {
     let genesis =
         "brokers 2; topic orders replicas 2 first-broker 1; producer topics orders interval 0ms acks 1";

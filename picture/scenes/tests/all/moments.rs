@@ -142,9 +142,9 @@ fn a_lost_record_leaves_its_outline_in_the_new_leaders_log() {
     let mut history = after(&format!("{WRITE}; {LOSS}"));
     let outlines = |history: &History| -> Vec<_> {
         let items = still(history, &[]).items.into_iter().filter(|item| item.key.starts_with("record lost"));
-        items.map(|item| (item.owner, item.texts().map(|(text, _)| text).collect::<String>())).collect()
+        items.map(|item| (item.owner, Vec::from_iter(item.texts().map(|(text, _)| text)).join(" "))).collect()
     };
-    assert_eq!(outlines(&history), [(Some(NodeId::broker(2)), "jam".to_owned())]);
+    assert_eq!(outlines(&history), [(Some(NodeId::broker(2)), "jam lost".to_owned())]);
     play(&mut history, WRITE);
     assert_eq!(outlines(&history), []);
 }
