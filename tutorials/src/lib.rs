@@ -88,7 +88,7 @@ pub use glossary::{Term, TermMatch, places, read_glossary};
 pub use goal::{Clickable, actions_since};
 pub use html::{html, html_line};
 pub use item::{Item, ItemKind};
-pub use knob::{Gauge, Knob, KnobPosition, KnobResult};
+pub use knob::{Gauge, Knob, KnobPosition, KnobResult, Reading};
 pub use lesson::{Answer, Card, CardContent, Goal, Lesson, Mistake, Part, Predict, Trigger};
 pub use migrate::OldTiming;
 pub use moment::{Figure, Moment};

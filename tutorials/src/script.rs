@@ -296,7 +296,7 @@ fn rehearse_side_runs(
                 };
                 let begun = ScriptRunner::begin_with(&knob.scenario(&lesson, card, index).join("\n"), timing);
                 budget.run(begun.map_err(|error| wrong(error.message))?, &|error| wrong(error.message))?;
-                knob.run(&lesson, card, index).map_err(wrong)?;
+                knob.result(&lesson, card, index).map_err(wrong)?;
             }
         }
     }

@@ -2,11 +2,15 @@
 //!
 //! The runs are beside the lesson's own, which the next card continues.
 
+mod gauge;
 mod parse;
 #[cfg(test)]
 mod tests;
 
+pub use gauge::{Gauge, Reading};
+
 use crate::{Block, Inline, Lesson, Moment};
+use kraftscope_core::beats::Position;
 use kraftscope_core::history::History;
 
 /// The kind of the block.
@@ -23,6 +27,8 @@ pub struct Knob {
     pub task: Vec<Inline>,
     /// The figures that are drawn as bars.
     pub gauges: Vec<Gauge>,
+    /// Whether those are periods on one time axis.
+    pub is_timeline: bool,
     /// Its positions, from left to right.
     pub positions: Vec<KnobPosition>,
     /// The index of the position at which the card opens.
@@ -37,15 +43,6 @@ pub struct Knob {
     pub lines: Vec<String>,
     /// How many of the lines run before `{passed}` starts to count.
     pub premise: usize,
-}
-
-/// A figure that changes with the position.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Gauge {
-    /// Its name.
-    pub label: String,
-    /// Its placeholder, without the braces.
-    pub figure: String,
 }
 
 /// One position of a [`Knob`].
@@ -66,8 +63,8 @@ pub struct KnobPosition {
 pub struct KnobResult {
     /// The position's result, with its placeholders filled in.
     pub text: Vec<Inline>,
-    /// The value of each gauge, as text and as a number.
-    pub readings: Vec<(String, f64)>,
+    /// The value of each gauge.
+    pub readings: Vec<Reading>,
 }
 
 impl Knob {
@@ -81,34 +78,45 @@ impl Knob {
     }
 
     fn with_value(&self, lines: &[String], position: usize) -> Vec<String> {
-        lines.iter().map(|line| line.replace(PLACEHOLDER, &self.positions[position].value)).collect()
+        lines.iter().map(|line| line.replace(PLACEHOLDER, self.value(position))).collect()
     }
 
-    /// Runs the script of the position with this index. The knob is on `card`, and the error identifies the line.
-    pub fn run(
-        &self,
-        lesson: &Lesson,
-        card: usize,
-        position: usize,
-    ) -> Result<(History, KnobResult), String> {
-        let KnobPosition { value, result, .. } = &self.positions[position];
+    fn value(&self, position: usize) -> &str {
+        &self.positions[position].value
+    }
+
+    /// Runs the script of the position with this index, and also returns where its premise ends. The knob is on `card`,
+    /// and the error identifies the line.
+    pub fn run(&self, lesson: &Lesson, card: usize, position: usize) -> Result<(History, Position), String> {
         let mut history = match &self.cluster {
-            Some(cluster) => {
-                History::from_text(&cluster.replace(PLACEHOLDER, value)).map_err(|error| error.to_string())?
-            }
+            Some(cluster) => History::from_text(&cluster.replace(PLACEHOLDER, self.value(position)))
+                .map_err(|error| error.to_string())?,
             None => lesson.history(card)?,
         };
         let lines = self.with_value(&self.lines, position);
         let (premise, timed) = lines.split_at(self.premise);
         Lesson::play(&mut history, premise)?;
-        let began = history.now();
+        let began = Position::of(&history);
         Lesson::play(&mut history, timed)?;
-        let moment = Moment::of(&history, began);
+        Ok((history, began))
+    }
+
+    /// What that run shows.
+    pub fn result(&self, lesson: &Lesson, card: usize, position: usize) -> Result<KnobResult, String> {
+        let (history, began) = self.run(lesson, card, position)?;
+        let result = &self.positions[position].result;
+        let moment = Moment::of(&history, began.time);
         let figures = moment.figures(&[Block::Paragraph(result.clone())])?;
-        let reading = |gauge: &Gauge| Ok((moment.figure(&gauge.figure)?, moment.amount(&gauge.figure)?));
+        let reading = |gauge: &Gauge| {
+            let figure = gauge.figure.replace(PLACEHOLDER, self.value(position));
+            if self.is_timeline {
+                Reading::of_period(&figure, &history, began)
+            } else {
+                Reading::of_figure(&figure, moment)
+            }
+        };
         let readings = self.gauges.iter().map(reading).collect::<Result<_, String>>()?;
-        let text = result.iter().map(|run| run.filled(&figures)).collect();
-        Ok((history, KnobResult { text, readings }))
+        Ok(KnobResult { text: result.iter().map(|run| run.filled(&figures)).collect(), readings })
     }
 
     /// Checks that every position runs, and that its condition holds.
@@ -128,9 +136,9 @@ impl Knob {
     pub(crate) fn as_text(&self, lesson: &Lesson, card: usize) -> Result<Vec<Block>, String> {
         let mut items = Vec::new();
         for (index, position) in self.positions.iter().enumerate() {
-            let (_, KnobResult { text, readings }) = self.run(lesson, card, index)?;
+            let KnobResult { text, readings } = self.result(lesson, card, index)?;
             let gauges =
-                self.gauges.iter().zip(readings).map(|(it, (value, _))| format!("{} {value}", it.label));
+                self.gauges.iter().zip(readings).map(|(it, value)| format!("{} {}", it.label, value.text));
             let figures = Vec::from_iter(gauges).join(" · ");
             let mut item = vec![Inline::Strong(position.label.clone()), Inline::Text(" ".to_owned())];
             item.extend(text);

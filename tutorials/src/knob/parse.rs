@@ -14,6 +14,8 @@ use kraftscope_core::world::words::fold_line;
 const MAX_POSITIONS: usize = 9;
 /// A phone has room for this many gauges.
 const MAX_GAUGES: usize = 2;
+/// Or for this many lines of a timeline.
+const MAX_SPANS: usize = 3;
 
 impl Card {
     pub(crate) fn read_knob(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {
@@ -32,11 +34,16 @@ impl Card {
             match entry(text).as_ref().map(|(key, rest)| (key.as_str(), rest.trim())) {
                 Some(("name", name)) => knob.name = prose::line(name),
                 Some(("find", task)) => knob.task = prose::line(task),
-                Some(("gauge", rest)) if let Some((label, figure)) = split_label(rest) => {
+                Some((key @ ("gauge" | "span"), rest)) if let Some((label, figure)) = split_label(rest) => {
+                    if !knob.gauges.is_empty() && knob.is_timeline != (key == "span") {
+                        return fail(line.number, "a knob has room for gauges or for spans: remove one kind");
+                    }
+                    knob.is_timeline = key == "span";
                     let figure = fold_line(figure).trim().to_owned();
                     knob.gauges.push(Gauge { label: label.trim().to_owned(), figure });
                 }
                 Some(("gauge", _)) => return fail(line.number, "expected 'gauge: label :: FIGURE'"),
+                Some(("span", _)) => return fail(line.number, "expected 'span: label :: CONDITION'"),
                 Some((key @ ("position" | "start" | "default" | "goal"), rest)) => {
                     let Some(position) = KnobPosition::parse(rest) else {
                         return fail(
@@ -94,8 +101,8 @@ impl Knob {
             Err("a knob needs a 'name:' line and a 'find:' line")
         } else if !(2..=MAX_POSITIONS).contains(&self.positions.len()) {
             Err("a knob needs 2 to 9 positions")
-        } else if self.gauges.len() > MAX_GAUGES {
-            Err("a knob has room for two gauges: remove the others")
+        } else if self.gauges.len() > if self.is_timeline { MAX_SPANS } else { MAX_GAUGES } {
+            Err("a knob has room for two gauges or three spans: remove the others")
         } else if !self.cluster.iter().chain(&self.lines).any(|text| text.contains(PLACEHOLDER)) {
             Err("write '$' in the knob's cluster or script, where a position's value belongs")
         } else if self.start == self.goal {

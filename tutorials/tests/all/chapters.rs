@@ -30,7 +30,7 @@ fn story_skeleton(story: &kraftscope_tutorials::AnswerStory) -> String {
 fn knob_skeleton(knob: &kraftscope_tutorials::Knob) -> String {
     let positions = Vec::from_iter(knob.positions.iter().map(|it| (&it.value, &it.condition)));
     let figures = Vec::from_iter(knob.gauges.iter().map(|gauge| &gauge.figure));
-    let marks = (knob.start, knob.default, knob.goal);
+    let marks = (knob.start, knob.default, knob.goal, knob.is_timeline);
     format!("{:?}", (&knob.cluster, &knob.lines, knob.premise, positions, figures, marks))
 }
 

@@ -84,10 +84,11 @@ impl LessonState {
 
     /// Opens the current card, paused. The run is at the card's beginning.
     pub(super) fn begin_card(&mut self, cx: &mut Context) {
-        let Progress { answer, is_waived, solved, knob, .. } = *self.progress();
+        let Progress { answer, is_waived, solved, knob, is_knob_found, .. } = *self.progress();
         // Outside a presentation, a card that starts again asks its unanswered question.
         let is_waived = is_waived && cx.presentation.is_on;
-        *self.progress_mut() = Progress { answer, is_waived, solved, knob, ..Progress::default() };
+        *self.progress_mut() =
+            Progress { answer, is_waived, solved, knob, is_knob_found, ..Progress::default() };
         self.measure_knob();
         self.contrast = self.run_contrast();
         self.payoff_until = None;

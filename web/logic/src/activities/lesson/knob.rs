@@ -6,6 +6,7 @@ use crate::run::session::Session;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::History;
 use kraftscope_tutorials::KnobResult;
+use std::ops::Range;
 use std::rc::Rc;
 
 /// One bar of a knob.
@@ -15,8 +16,8 @@ pub struct GaugeReading {
     pub label: String,
     /// The figure at the knob's position.
     pub text: String,
-    /// That figure as a share of the largest at any position.
-    pub share: f64,
+    /// Where its bar starts and ends, as shares of the largest figure at any position.
+    pub bar: Range<f64>,
 }
 
 impl LessonState {
@@ -26,9 +27,9 @@ impl LessonState {
         Some(self.progress().knob.filter(|position| *position < knob.positions.len()).unwrap_or(knob.start))
     }
 
-    /// Whether the student has turned the knob to the position that the card asks for.
+    /// Whether the student has turned the knob to the position that the card asks for, now or earlier.
     pub fn is_knob_found(&self) -> bool {
-        self.now().knob.as_ref().is_some_and(|knob| self.progress().knob == Some(knob.goal))
+        self.progress().is_knob_found
     }
 
     /// The result at that position.
@@ -42,16 +43,26 @@ impl LessonState {
             return Vec::new();
         };
         let mut readings = Vec::new();
-        for (index, (gauge, (text, amount))) in knob.gauges.iter().zip(&result.readings).enumerate() {
-            let largest =
-                self.knob_results.iter().map(|it| it.readings[index].1).fold(f64::MIN_POSITIVE, f64::max);
+        for (index, (gauge, reading)) in knob.gauges.iter().zip(&result.readings).enumerate() {
+            let largest = self.timeline_seconds().unwrap_or_else(|| self.largest_reading(index..index + 1));
             readings.push(GaugeReading {
                 label: gauge.label.clone(),
-                text: text.clone(),
-                share: amount / largest,
+                text: reading.text.clone(),
+                bar: reading.bar.start / largest..reading.bar.end / largest,
             });
         }
         readings
+    }
+
+    /// The length of the knob's timeline, if it has one. It is the same at every position.
+    pub fn timeline_seconds(&self) -> Option<f64> {
+        let knob = self.now().knob.as_ref().filter(|knob| knob.is_timeline)?;
+        Some(self.largest_reading(0..knob.gauges.len()).ceil())
+    }
+
+    fn largest_reading(&self, gauges: Range<usize>) -> f64 {
+        let readings = self.knob_results.iter().flat_map(|result| &result.readings[gauges.clone()]);
+        readings.map(|reading| reading.bar.end).fold(f64::MIN_POSITIVE, f64::max)
     }
 
     /// The run with which the card opens.
@@ -65,16 +76,20 @@ impl LessonState {
     /// Runs every position, because the largest figure sets the scale of a bar.
     pub(super) fn measure_knob(&mut self) {
         let results = self.now().knob.iter().flat_map(|knob| {
-            (0..knob.positions.len()).map_while(|position| knob.run(&self.lesson, self.index, position).ok())
+            (0..knob.positions.len())
+                .map_while(|position| knob.result(&self.lesson, self.index, position).ok())
         });
-        self.knob_results = Rc::new(results.map(|(_, result)| result).collect());
+        self.knob_results = Rc::new(results.collect());
     }
 
     pub(super) fn turn_knob(&mut self, cx: &mut Context, position: usize) {
-        if self.now().knob.as_ref().is_none_or(|knob| position >= knob.positions.len()) {
+        let Some(knob) = self.now().knob.as_ref().filter(|knob| position < knob.positions.len()) else {
             return;
-        }
-        self.progress_mut().knob = Some(position);
+        };
+        let is_goal = position == knob.goal;
+        let progress = self.progress_mut();
+        progress.knob = Some(position);
+        progress.is_knob_found |= is_goal;
         match self.opening() {
             Ok(history) => cx.session = Session::of(history),
             Err(what) => return cx.notify(Notice::refusal(what)),
@@ -106,7 +121,8 @@ mod tests {
         model.send(LessonMsg::Turn(0));
         let after = state(&model).gauges();
         assert!(model.session.holds("isr orders-0 = 1") && !model.playback.is_playing());
-        assert!(after[0].share < before[0].share && after[1].text == "1", "{after:?}");
+        assert!(after[0].bar.end < before[0].bar.end && after[1].bar == before[1].bar, "{after:?}");
+        assert!(before[2].bar.is_empty() && !after[2].bar.is_empty(), "{after:?}");
         let mut untouched = at_knob();
         for model in [&mut model, &mut untouched] {
             model.send(LessonMsg::Next);
@@ -117,14 +133,14 @@ mod tests {
     }
 
     #[test]
-    fn only_the_position_to_find_counts_as_found_and_it_earns_no_point() {
+    fn the_position_to_find_stays_found_and_earns_no_point() {
         let mut model = at_knob();
         let record = state(&model).record();
         let goal = state(&model).now().knob.as_ref().expect("a knob").goal;
         assert!(!state(&model).is_knob_found());
-        for position in [goal, 0, 99] {
+        for (position, is_found) in [(0, false), (goal, true), (0, true), (99, true)] {
             model.send(LessonMsg::Turn(position));
-            assert_eq!(state(&model).is_knob_found(), position == goal);
+            assert_eq!(state(&model).is_knob_found(), is_found);
         }
         assert_eq!((state(&model).knob_position(), state(&model).record()), (Some(0), record));
     }

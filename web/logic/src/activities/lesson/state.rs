@@ -31,6 +31,9 @@ pub struct Progress {
     /// The position to which the card's knob was moved.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub knob: Option<usize>,
+    /// The knob has been at the position to find.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_knob_found: bool,
     /// The script was started.
     pub ran: bool,
     /// The goal was reached.
@@ -206,12 +209,14 @@ impl LessonState {
         if progress.answer.is_none() && !progress.is_waived { self.now().predict.as_ref() } else { None }
     }
 
-    /// Whether this card or a later one on the same cluster has an unanswered question.
+    /// Whether this card or a later one on the same cluster has an unanswered question. *Next* passes an optional
+    /// card, so that counts only while it is open.
     pub fn awaits_answer_on_cluster(&self) -> bool {
         let cards = self.lesson.cards.iter().zip(&self.cards).enumerate().skip(self.index);
         let mut own = cards.take_while(|(index, (card, _))| *index == self.index || card.genesis.is_empty());
-        own.any(|(_, (card, progress))| {
-            card.predict.is_some() && progress.answer.is_none() && !progress.is_waived
+        own.any(|(index, (card, progress))| {
+            let is_asked = card.predict.is_some() && (index == self.index || !card.is_optional);
+            is_asked && progress.answer.is_none() && !progress.is_waived
         })
     }
 

@@ -41,14 +41,21 @@ pub(crate) fn panel(lang: Lang, state: &LessonState, send: &Dispatcher) -> Optio
         <section class="knob" data-found={(position == knob.goal).to_string()} aria-label={tr(lang, "lesson.knob")}>
             <p class="knob-result" data-testid="knob-result">{ runs(result) }</p>
             { slider(contents, &on_move) }
-            <div class="knob-gauges">{ for gauges.into_iter().map(gauge) }</div>
+            if let Some(seconds) = state.timeline_seconds() {
+                <div class="knob-timeline">
+                    { for gauges.into_iter().map(gauge) }
+                    <p class="knob-axis" aria-hidden="true"><span>{ "0 s" }</span><span>{ format!("{seconds:.0} s") }</span></p>
+                </div>
+            } else {
+                <div class="knob-gauges">{ for gauges.into_iter().map(gauge) }</div>
+            }
         </section>
     })
 }
 
-fn gauge(GaugeReading { label, text, share }: GaugeReading) -> Html {
+fn gauge(GaugeReading { label, text, bar }: GaugeReading) -> Html {
     html! {
-        <p class="knob-gauge" style={format!("--share:{share:.3}")}>
+        <p class="knob-gauge" data-empty={bar.is_empty().to_string()} style={format!("--from:{:.3};--to:{:.3}", bar.start, bar.end)}>
             <span>{ label }</span>{ " " }<b data-testid="knob-reading">{ text }</b>
         </p>
     }

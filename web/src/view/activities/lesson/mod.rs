@@ -189,10 +189,16 @@ pub fn lesson(props: &LessonProps) -> Html {
     }
 }
 
-/// What a task has achieved, shown on the picture for a moment. The card says the same.
+/// What a task or a knob has achieved, shown on the picture for a moment. The card says the same.
 pub(crate) fn success(model: &Model) -> Option<Html> {
-    let state = model.activity.lesson().filter(|state| state.progress().reached)?;
-    let part = state.now().goal.as_ref()?.parts.iter().find(|part| !part.text.is_empty())?;
+    let state = model.activity.lesson()?;
+    if state.now().knob.as_ref().is_some_and(|knob| state.knob_position() == Some(knob.goal)) {
+        return Some(
+            html! { <p class="task-done" aria-hidden="true">{ tr(model.lang, "lesson.knob.found") }</p> },
+        );
+    }
+    let goal = state.now().goal.as_ref().filter(|_| state.progress().reached)?;
+    let part = goal.parts.iter().find(|part| !part.text.is_empty())?;
     Some(
         html! { <p class="task-done" aria-hidden="true">{ "✓ " }{ crate::widgets::prose::runs(&part.text) }</p> },
     )
