@@ -179,9 +179,11 @@ fn a_presentation_shows_the_same_captions_as_a_lesson() {
 #[test]
 fn a_summary_without_its_own_cluster_shows_the_one_that_the_student_left() {
     let mut model = first_screen();
-    model.send(LessonMsg::OpenAt("08-unclean-election".into(), 6));
+    model.send(LessonMsg::OpenAt("08-unclean-election".into(), 5));
     let OpenActivity::Lesson(state) = &mut model.activity else { panic!("no lesson is open") };
-    std::rc::Rc::make_mut(&mut state.lesson).cards[7].genesis.clear();
+    let cards = &mut std::rc::Rc::make_mut(&mut state.lesson).cards;
+    cards.swap(6, 7);
+    cards[6].genesis.clear();
     act(&mut model, "start broker-2");
     while !model.activity.lesson().is_some_and(|lesson_state| lesson_state.progress().reached) {
         model.send(TimeMsg::Play);

@@ -6,6 +6,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a wrong answer plays out by keyboard and by ear, on a phone", run: plays_out },
     Case { name: "a student sends the first record and cuts a log in the picture", run: acts },
     Case { name: "a knob turns by keyboard, stays in place, fits a phone and survives a reload", run: knobs },
+    Case { name: "a phone scrolls sideways to a card's second picture", run: scrolls_to_contrast },
     Case { name: "the first screen takes the visitor's own order", run: takes_own_order },
     Case { name: "the sandbox sends a typed record, which stays text", run: sends_own_record },
 ];
@@ -17,7 +18,7 @@ pub(crate) const KNOBS: [&str; 6] = [
     "#lesson=04-isr&card=lag-time",
     "#lesson=15-acks&card=window",
     "#lesson=09-zombie-leader&card=duration",
-    "#lesson=08-unclean-election&card=minimum",
+    "#lesson=08-unclean-election&card=worst-day",
 ];
 
 const HARM: &str = "document.querySelector('[data-testid=story-harm]')";
@@ -75,6 +76,21 @@ fn knobs(page: &mut Page) -> Result<()> {
         page.wait_until(SLIDER)?;
         ensure!(page.text_of("knob-result")? == result, "{link} forgets its position");
     }
+    Ok(())
+}
+
+fn scrolls_to_contrast(page: &mut Page) -> Result<()> {
+    const CONTRAST: &str = "document.querySelector('[data-testid=contrast]')";
+    page.look(View::phone())?;
+    page.open("#lesson=04-isr&card=return")?;
+    page.click("answer-1")?;
+    page.wait_long_until(CONTRAST)?;
+    let place = format!("{CONTRAST}.getBoundingClientRect()");
+    page.wait_until(&format!("{place}.left > innerWidth * 0.9 && {place}.left < innerWidth - 10"))?;
+    page.click_css(".prose-more > summary")?;
+    page.run(&format!("{CONTRAST}.parentElement.scrollLeft = innerWidth"), &[])?;
+    page.wait_until(&format!("{place}.left >= 0 && {place}.right <= innerWidth && {place}.height >= 240"))?;
+    ensure!(page.js("document.documentElement.scrollWidth <= innerWidth")? == true, "the page scrolls too");
     Ok(())
 }
 

@@ -291,7 +291,7 @@ fn a_wrong_action_is_explained_and_the_goal_can_be_tried_again() {
 
 #[test]
 fn an_action_that_the_goal_does_not_need_is_pointed_out() {
-    let mut model = open(Lang::English, "08-unclean-election", 6);
+    let mut model = open(Lang::English, "08-unclean-election", 5);
     model.send(ActMsg::Line("pause consumer-1".into()));
     watch(&mut model, &mut Vec::new());
     assert_eq!(
@@ -325,8 +325,9 @@ fn closing_the_stuck_consumer_is_not_called_impossible() {
 
 #[test]
 fn a_lesson_with_a_skipped_task_is_not_done_until_the_task_is() {
-    let mut model = open(Lang::English, "08-unclean-election", 6);
+    let mut model = open(Lang::English, "08-unclean-election", 5);
     assert_eq!(main_label(&model), "lesson.skip-task");
+    press(&mut model);
     press(&mut model);
     let record = state(&model).record();
     let mut later = Model::sample();
@@ -336,6 +337,7 @@ fn a_lesson_with_a_skipped_task_is_not_done_until_the_task_is() {
     assert_eq!((state(&later).index, main_label(&later)), (7, "lesson.to-task"));
     press(&mut later);
     attempt(&mut later, "start broker-2");
+    press(&mut later);
     press(&mut later);
     later.context.add_record(state(&later).record());
     assert_eq!(later.state_of("08-unclean-election"), State::Done);
