@@ -9,6 +9,7 @@ use crate::picture::layout::{radius, space};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
 use crate::script::Target;
+use crate::state::insight::Loss;
 use crate::state::partitions::{crowned, high_watermark};
 use crate::text::width_of;
 use crate::{CELLS, RecordLabel};
@@ -125,8 +126,10 @@ pub(super) fn draw(
     let name = Place::Replica(replica).to_string();
     let owner = Some(copy.broker);
     let log = &copy.log;
+    // Once a new record has replaced one of them, the other outlines would understate the loss.
+    let has_outlines = !losses(scene, row).any(|loss| loss.offset < log.end && strip.shows(loss.offset));
     for Cell { offset, area, .. } in strip.draw(scene, canvas, (row, copy), lane.records) {
-        if let Some(value) = lost_value(scene, canvas, row, replica, offset) {
+        if let Some(value) = lost_value(scene, canvas, row, replica, offset).filter(|_| has_outlines) {
             let shapes = parts::lost_record(canvas, area, &value);
             canvas.add(format!("{} {name} {offset}", parts::LOST_KEY), Layer::Record, owner, shapes);
             canvas.explain_at(replica, offset, |canvas| {
@@ -152,6 +155,11 @@ pub(super) fn draw(
     }
 }
 
+fn losses(scene: &Scene<'_, '_>, row: &PartitionView) -> impl Iterator<Item = Loss> {
+    let all = scene.machines.iter().flat_map(|machine| &machine.insight.losses);
+    all.filter(|loss| loss.partition == row.partition).copied()
+}
+
 /// The acknowledged record that the leader lacks at this offset, until another one takes its place.
 fn lost_value(
     scene: &Scene<'_, '_>,
@@ -165,8 +173,7 @@ fn lost_value(
     if crowned(row) != Some(replica.broker) || scene.belief.is_some() || is_truncated {
         return None;
     }
-    let mut losses = scene.machines.iter().flat_map(|machine| &machine.insight.losses);
-    let loss = losses.find(|loss| loss.partition == row.partition && loss.offset == offset)?;
+    let loss = losses(scene, row).find(|loss| loss.offset == offset)?;
     Some(scene.stage.words.record(loss.value)).filter(|value| !value.is_empty())
 }
 
