@@ -50,9 +50,11 @@ pub fn rename_in_lesson(text: &str, from: &str, to: &str) -> String {
             Some(("reached" | "avoid", _)) if block == "goal" => line.find(" :: ").unwrap_or(0),
             Some(("harm" | "setting", _)) if block == "story" => line.find(" :: ").unwrap_or(0),
             Some(("name" | "find", _)) if block == "knob" => line.len(),
-            _ if block == "knob" => line.rfind(" :: ").unwrap_or(0),
-            _ if block == "story" && !line.contains(" :: ") => 0,
-            _ if block == "story" => {
+            Some(("gauge" | "span" | "position" | "start" | "default" | "goal", _)) if block == "knob" => {
+                line.rfind(" :: ").unwrap_or(0)
+            }
+            _ if matches!(block, "story" | "knob") && !line.contains(" :: ") => 0,
+            _ if matches!(block, "story" | "knob") => {
                 let (script, caption) = line.split_at(line.find(" :: ").unwrap_or(0));
                 out += &replace(script, from, to, true);
                 out += &replace(caption, from, to, false);

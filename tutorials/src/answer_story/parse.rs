@@ -82,7 +82,7 @@ impl Card {
 }
 
 impl StoryLine {
-    fn new(script: &str, caption: &str) -> StoryLine {
+    pub(crate) fn new(script: &str, caption: &str) -> StoryLine {
         let script = fold_line(script).trim().to_owned();
         StoryLine { script, caption: caption.trim().to_owned(), is_departure: false }
     }

@@ -46,7 +46,7 @@ impl AnswerStory {
             Some(cluster) => {
                 History::from_text(&with_lines(cluster, departures)).map_err(|error| error.to_string())
             }
-            None => lesson.opening(card),
+            None => lesson.after_premise(card, lesson.history(card)?),
         }
     }
 

@@ -9,7 +9,7 @@ mod tests;
 
 pub use gauge::{Gauge, Reading};
 
-use crate::{Block, Inline, Lesson, Moment};
+use crate::{AnswerStory, Block, Inline, Lesson, Moment, StoryLine};
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::History;
 
@@ -40,7 +40,7 @@ pub struct Knob {
     /// The description of its own cluster. Without one, it continues from the previous card.
     pub cluster: Option<String>,
     /// Its script.
-    pub lines: Vec<String>,
+    pub lines: Vec<StoryLine>,
     /// How many of the lines run before `{passed}` starts to count.
     pub premise: usize,
 }
@@ -74,26 +74,45 @@ impl Knob {
             Some(cluster) => cluster.lines().map(str::to_owned).collect(),
             None => lesson.scenario_before(card),
         };
-        self.with_value(&[setup, self.lines.clone()].concat(), position)
+        setup.iter().map(|line| self.with_value(line, position)).chain(self.script(position)).collect()
     }
 
-    fn with_value(&self, lines: &[String], position: usize) -> Vec<String> {
-        lines.iter().map(|line| line.replace(PLACEHOLDER, self.value(position))).collect()
+    fn script(&self, position: usize) -> Vec<String> {
+        self.lines.iter().map(|line| self.with_value(&line.script, position)).collect()
     }
 
-    fn value(&self, position: usize) -> &str {
-        &self.positions[position].value
+    fn with_value(&self, text: &str, position: usize) -> String {
+        text.replace(PLACEHOLDER, &self.positions[position].value)
+    }
+
+    /// Whether its script has captions, so that a run can be watched.
+    pub fn has_story(&self) -> bool {
+        self.lines.iter().any(|line| !line.caption.is_empty())
+    }
+
+    /// The run of a position in steps, which end with this result.
+    pub fn story(&self, position: usize, result: Vec<Inline>) -> Option<AnswerStory> {
+        self.positions.get(position).filter(|_| self.has_story())?;
+        let lines = self.lines.iter().zip(self.script(position));
+        Some(AnswerStory {
+            cluster: self.cluster.as_ref().map(|cluster| self.with_value(cluster, position)),
+            lines: lines.map(|(line, script)| StoryLine { script, ..line.clone() }).collect(),
+            premise: self.premise,
+            harm: result,
+            ..AnswerStory::default()
+        })
     }
 
     /// Runs the script of the position with this index, and also returns where its premise ends. The knob is on `card`,
     /// and the error identifies the line.
     pub fn run(&self, lesson: &Lesson, card: usize, position: usize) -> Result<(History, Position), String> {
         let mut history = match &self.cluster {
-            Some(cluster) => History::from_text(&cluster.replace(PLACEHOLDER, self.value(position)))
-                .map_err(|error| error.to_string())?,
+            Some(cluster) => {
+                History::from_text(&self.with_value(cluster, position)).map_err(|error| error.to_string())?
+            }
             None => lesson.history(card)?,
         };
-        let lines = self.with_value(&self.lines, position);
+        let lines = self.script(position);
         let (premise, timed) = lines.split_at(self.premise);
         Lesson::play(&mut history, premise)?;
         let began = Position::of(&history);
@@ -108,7 +127,7 @@ impl Knob {
         let moment = Moment::of(&history, began.time);
         let figures = moment.figures(&[Block::Paragraph(result.clone())])?;
         let reading = |gauge: &Gauge| {
-            let figure = gauge.figure.replace(PLACEHOLDER, self.value(position));
+            let figure = self.with_value(&gauge.figure, position);
             if self.is_timeline {
                 Reading::of_period(&figure, &history, began)
             } else {
@@ -122,7 +141,8 @@ impl Knob {
     /// Checks that every position runs, and that its condition holds.
     pub(crate) fn check(&self, lesson: &Lesson, card: usize) -> Vec<String> {
         let problem = |(index, KnobPosition { label, condition, .. }): (usize, &KnobPosition)| {
-            let problem = match self.run(lesson, card, index) {
+            let story = self.story(index, Vec::new()).map(|story| story.run(lesson, card));
+            let problem = match story.transpose().and_then(|_| self.run(lesson, card, index)) {
                 Ok((history, _)) if Moment::of(&history, history.now()).holds(condition) => return None,
                 Ok(_) => format!("'{condition}' does not hold at the end of the run"),
                 Err(error) => error,
@@ -152,6 +172,7 @@ impl Knob {
     pub(crate) fn runs(&self) -> impl Iterator<Item = Inline> {
         let results = self.positions.iter().flat_map(|position| &position.result);
         let labels = self.gauges.iter().map(|gauge| Inline::Text(gauge.label.clone()));
-        self.name.iter().chain(&self.task).chain(results).cloned().chain(labels)
+        let captions = self.lines.iter().map(|line| Inline::Text(line.caption.clone()));
+        self.name.iter().chain(&self.task).chain(results).cloned().chain(labels).chain(captions)
     }
 }

@@ -6,7 +6,7 @@ use crate::markdown::Fence;
 use crate::normalise::{entry, split_label};
 use crate::premise::ASK;
 use crate::script::SEPARATOR;
-use crate::{Card, LessonError, prose};
+use crate::{Card, LessonError, StoryLine, prose};
 use kraftscope_core::short::ShortMap;
 use kraftscope_core::world::words::fold_line;
 
@@ -54,7 +54,10 @@ impl Card {
                     marks.insert(key.to_owned(), knob.positions.len());
                     knob.positions.push(position);
                 }
-                _ => knob.add_line(fold_line(text).trim()),
+                _ => {
+                    let (script, caption) = split_label(text).unwrap_or((text, ""));
+                    knob.add_line(StoryLine::new(script, caption));
+                }
             }
         }
         let mark = |key: &str| marks.get(key).copied();
@@ -85,26 +88,33 @@ impl KnobPosition {
 }
 
 impl Knob {
-    fn add_line(&mut self, line: &str) {
-        match line {
+    fn add_line(&mut self, line: StoryLine) {
+        match line.script.as_str() {
             ASK => self.premise = self.lines.len(),
             SEPARATOR => {
-                self.cluster = Some(format!("{}\n{SEPARATOR}\n", std::mem::take(&mut self.lines).join("\n")));
+                let cluster = self.lines.drain(..).map(|line| line.script + "\n").collect::<String>();
+                self.cluster = Some(format!("{cluster}{SEPARATOR}\n"));
                 self.premise = 0;
             }
-            _ => self.lines.push(line.to_owned()),
+            _ => self.lines.push(line),
         }
     }
 
     fn check_shape(&self) -> Result<(), &'static str> {
+        let mut texts = self.cluster.iter().chain(self.lines.iter().map(|line| &line.script));
+        let is_captioned = |line: &StoryLine| !line.caption.is_empty();
         if self.name.is_empty() || self.task.is_empty() {
             Err("a knob needs a 'name:' line and a 'find:' line")
         } else if !(2..=MAX_POSITIONS).contains(&self.positions.len()) {
             Err("a knob needs 2 to 9 positions")
         } else if self.gauges.len() > if self.is_timeline { MAX_SPANS } else { MAX_GAUGES } {
             Err("a knob has room for two gauges or three spans: remove the others")
-        } else if !self.cluster.iter().chain(&self.lines).any(|text| text.contains(PLACEHOLDER)) {
+        } else if !texts.any(|text| text.contains(PLACEHOLDER)) {
             Err("write '$' in the knob's cluster or script, where a position's value belongs")
+        } else if self.lines[..self.premise].iter().any(is_captioned) {
+            Err("the lines above 'ask' are not shown: remove their captions")
+        } else if self.has_story() && !self.lines.last().is_some_and(is_captioned) {
+            Err("end the knob's last script line with ' :: ' and a caption, or remove the other captions")
         } else if self.start == self.goal {
             Err("the knob opens at the position to find: mark another one with 'start:'")
         } else {

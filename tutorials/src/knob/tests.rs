@@ -59,6 +59,7 @@ fn every_error_names_its_line_and_its_remedy() {
         ("Acknowledged :: acked", "acked", "line 13: expected 'gauge: label"),
         ("find: Send two.", "span: Sent :: 1s", "line 13: a knob has room for gauges or for spans"),
         ("gauge: Acknowledged :: acked", "span: Sent :: sent", "line 10: in this knob, at 'one': "),
+        ("- $", "- $ :: Sent.", "line 10: end the knob's last script line"),
         ("one :: ", "", "line 16: expected 'position: VALUE"),
         ("goal:", "position:", "line 10: write 'goal:'"),
         ("$", "1", "line 10: write '$'"),

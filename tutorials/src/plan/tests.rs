@@ -73,7 +73,9 @@ fn every_step_names_material_that_exists_and_has_time_for_it() {
                     let mut lesson = lesson(name, language);
                     lesson.cards = lesson.cards[cards.start() - 1..*cards.end()].to_vec();
                     assert!(step.card_notes.iter().all(|(card, _)| cards.contains(card)), "{}", step.title);
-                    assert!(!lesson.cards.iter().any(|card| card.is_optional), "{}", step.title);
+                    // The core course makes a card optional to be brief, and a later lesson because it is hard.
+                    let is_core = crate::TRACKS[0].chapters().any(|chapter| chapter.name == *name);
+                    assert!(is_core || !lesson.cards.iter().any(|card| card.is_optional), "{}", step.title);
                     // A class needs longer than a student who reads alone.
                     assert!(step.minutes > lesson.minutes(), "{}", step.title);
                     let needed = lesson.class_minutes() + step.questions.len() as u32;

@@ -31,7 +31,8 @@ fn knob_skeleton(knob: &kraftscope_tutorials::Knob) -> String {
     let positions = Vec::from_iter(knob.positions.iter().map(|it| (&it.value, &it.condition)));
     let figures = Vec::from_iter(knob.gauges.iter().map(|gauge| &gauge.figure));
     let marks = (knob.start, knob.default, knob.goal, knob.is_timeline);
-    format!("{:?}", (&knob.cluster, &knob.lines, knob.premise, positions, figures, marks))
+    let lines = Vec::from_iter(knob.lines.iter().map(|line| (&line.script, line.caption.is_empty())));
+    format!("{:?}", (&knob.cluster, lines, knob.premise, positions, figures, marks))
 }
 
 /// Everything except the prose, which must be the same in every language.

@@ -76,6 +76,16 @@ fn knobs(page: &mut Page) -> Result<()> {
         page.wait_until(SLIDER)?;
         ensure!(page.text_of("knob-result")? == result, "{link} forgets its position");
     }
+    let result = page.text_of("knob-result")?;
+    page.click("knob-watch")?;
+    page.wait_until("document.querySelector('[data-testid=story-step]')")?;
+    page.reload()?;
+    page.click("story-skip")?;
+    page.wait_until(HARM)?;
+    ensure!(page.text_of("story-harm")? == result, "the steps end with another result");
+    page.click("story-return")?;
+    page.wait_until(SLIDER)?;
+    ensure!(page.text_of("knob-result")? == result, "the steps have moved the knob");
     Ok(())
 }
 

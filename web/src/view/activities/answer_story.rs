@@ -9,11 +9,13 @@ use crate::view::caption::{Controls, controls, sentence};
 use crate::view::props::Dispatcher;
 use crate::widgets::prose::runs;
 use crate::widgets::text;
+use kraftscope_tutorials::Inline;
 use yew::prelude::*;
 
 /// How the story departs from the lesson.
 fn departure(model: &Model, state: &StoryState) -> String {
     match &state.story.setting {
+        _ if state.is_knob => state.answer.iter().map(Inline::text).collect(),
         Some(setting) => t(model.lang, "lesson.story.setting", &[("setting", setting.clone())]),
         None => tr(model.lang, "lesson.story.rule"),
     }
@@ -35,25 +37,29 @@ fn words(model: &Model, state: &StoryState) -> Html {
         if state.is_chosen && !model.presentation.is_on { "lesson.chosen" } else { "lesson.story.if" };
     let steps = state.story.captions().take(progress(model));
     html! {
-        <div class="story" data-over={shows_harm(model).to_string()}>
-            <p class="story-answer">{ tr(model.lang, label) }{ " " }<b>{ runs(&state.answer) }</b></p>
+        <div class="story" data-over={shows_harm(model).to_string()} data-knob={state.is_knob.to_string()}>
+            if !state.is_knob { <p class="story-answer">{ tr(model.lang, label) }{ " " }<b>{ runs(&state.answer) }</b></p> }
             <ol class="numbered">{ for steps.map(|step| html! { <li data-testid="story-step">{ sentence(&authored(step)) }</li> }) }</ol>
             if shows_harm(model) { <p class="story-harm" data-testid="story-harm">{ runs(&state.story.harm) }</p> }
         </div>
     }
 }
 
+fn title(model: &Model, state: &StoryState) -> String {
+    tr(model.lang, if state.is_knob { "lesson.knob.steps" } else { "lesson.story.title" })
+}
+
 /// The title and the text of a presentation's strip.
 pub(crate) fn projected(model: &Model) -> Option<(String, Html)> {
     let state = model.activity.answer_story()?;
-    Some((tr(model.lang, "lesson.story.title"), words(model, state)))
+    Some((title(model, state), words(model, state)))
 }
 
 /// What takes the place of the lesson's card.
 pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     let state = model.activity.answer_story()?;
     let lang = model.lang;
-    let title = tr(lang, "lesson.story.title");
+    let title = title(model, state);
     let is_over = shows_harm(model);
     let enabled = [!model.is_at_start(), true, !model.is_at_end()];
     let (id, label, msg): (_, _, Msg) = match (is_over, state.precedes_answer) {

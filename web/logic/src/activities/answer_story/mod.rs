@@ -1,11 +1,11 @@
-//! Plays the story of a lesson's wrong answer, step by step, up to its harm.
+//! Plays the story of a lesson's wrong answer, step by step, up to its harm. The run of a knob plays in the same way.
 //!
 //! It is an excursion, like a what-if: the page keeps the lesson's address.
 
 #[cfg(test)]
 mod tests;
 
-use super::lesson::LessonMsg;
+use super::lesson::{LessonMsg, LessonState};
 use super::what_if::concerns_origin;
 use crate::address::Place;
 use crate::i18n::story;
@@ -29,7 +29,7 @@ const HOLD_MILLIS: f64 = 1400.0;
 /// The kind under which it is stored.
 pub(crate) const KIND: &str = "answer-story";
 
-/// Opens the story of this option of this card.
+/// Opens the story of this option of this card, or of this position of its knob.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OpenStory(pub usize, pub usize);
 
@@ -48,8 +48,10 @@ impl ActivityMsg for OpenStory {
 pub struct StoryState {
     option: OpenStory,
     pub story: AnswerStory,
-    /// The text of the option.
+    /// The text of the option, or the knob's name and position.
     pub answer: Vec<Inline>,
+    /// Whether it is the run of a knob.
+    pub is_knob: bool,
     /// Whether the student or the class chose it.
     pub is_chosen: bool,
     /// Whether the card has yet to show Kafka's choice.
@@ -129,8 +131,7 @@ pub(crate) fn restore(model: &mut Model, (card, option, precedes_answer): (usize
 /// Opens a story of the open lesson. `then` shows Kafka's choice on return.
 pub fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: Option<Msg>) -> Vec<Effect> {
     let Some(lesson) = model.activity.lesson() else { return Vec::new() };
-    let Some(step) = lesson.lesson.cards.get(card) else { return Vec::new() };
-    let (Some(story), Some(predict)) = (step.story(option), &step.predict) else { return Vec::new() };
+    let Some((story, answer)) = find(lesson, card, option) else { return Vec::new() };
     let mut run = match story.run(&lesson.lesson, card) {
         Ok(run) => run,
         Err(what) => return model.refuse(what),
@@ -140,11 +141,12 @@ pub fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: Option<
     let end = run.history.event();
     let state = StoryState {
         option: OpenStory(card, option),
-        answer: predict.answers[option].text.clone(),
+        answer,
+        is_knob: lesson.lesson.cards[card].knob.is_some(),
         is_chosen: lesson.cards[card].answer == Some(option),
         precedes_answer: then.is_some(),
         status: model.activity.status(),
-        story: story.clone(),
+        story,
     };
     let mut origin = model.as_origin(Some(MAIN_BUTTON));
     origin.then = then;
@@ -162,6 +164,17 @@ pub fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: Option<
         model.playback.play()
     }
     vec![Effect::Focus(MAIN_BUTTON)]
+}
+
+/// A story, and the text of its option or position.
+fn find(state: &LessonState, card: usize, option: usize) -> Option<(AnswerStory, Vec<Inline>)> {
+    let step = state.lesson.cards.get(card)?;
+    let Some(knob) = &step.knob else {
+        return Some((step.story(option)?.clone(), step.predict.as_ref()?.answers[option].text.clone()));
+    };
+    let label = Inline::Text(format!(" · {}", knob.positions.get(option)?.label));
+    let result = knob.result(&state.lesson, card, option).ok()?;
+    Some((knob.story(option, result.text)?, [knob.name.clone(), vec![label]].concat()))
 }
 
 /// The story's steps, and then its loss, if there is one.

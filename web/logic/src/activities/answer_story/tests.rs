@@ -88,6 +88,30 @@ fn a_story_that_would_give_a_later_answer_away_waits_for_the_ending() {
 }
 
 #[test]
+fn a_knob_plays_the_run_of_its_position_and_returns_to_that_position() {
+    let mut model = open("08-unclean-election", 6);
+    model.send(LessonMsg::Turn(1));
+    let before = (model.text(), model.activity.save(&model));
+    model.send(offered(model.activity.lesson().expect("a lesson"), false)[0]);
+    assert!(story(&model).is_some_and(|state| state.is_knob) && model.session.holds("lost = 0"));
+    model.send(crate::model::TimeMsg::ToEnd);
+    assert!(model.session.holds("lost = 2"));
+    model.send(PageMsg::Close);
+    assert_eq!((model.text(), model.activity.save(&model)), before);
+}
+
+#[test]
+fn an_ending_offers_the_stories_of_the_students_own_mistakes_or_else_one() {
+    let mut model = open("15-acks", 8);
+    let offers = |model: &Model| offered(model.activity.lesson().expect("a lesson"), false);
+    assert_eq!(offers(&model), [OpenStory(1, 0)]);
+    for msg in [LessonMsg::Card(2), LessonMsg::Answer(1), LessonMsg::Card(8)] {
+        model.send(msg);
+    }
+    assert_eq!(offers(&model), [OpenStory(2, 1)]);
+}
+
+#[test]
 fn a_student_who_was_right_can_open_the_story_and_returns_to_the_verdict() {
     let mut model = open("01-partition", 4);
     model.send(LessonMsg::Answer(1));

@@ -26,12 +26,12 @@ pub struct Contrast {
 }
 
 impl LessonState {
-    /// Runs the story that the card shows beside its conclusion, if it has one. If that is a wrong option's story, a
-    /// student who has chosen another gets their own instead.
+    /// Runs the story that the card shows beside its conclusion, if it has one. A student whose
+    /// wrong answer has a story gets that one instead.
     pub(super) fn run_contrast(&self) -> Option<Rc<Contrast>> {
         let usual = self.now().contrast()?;
         let chosen = self.progress().answer.and_then(|option| self.now().story(option));
-        let story = chosen.filter(|story| !story.is_deferred && usual.option.is_some()).unwrap_or(usual);
+        let story = chosen.filter(|story| !story.is_deferred).unwrap_or(usual);
         let run = story.run(&self.lesson, self.index).ok()?;
         Some(Rc::new(Contrast {
             title: story.contrast.clone(),

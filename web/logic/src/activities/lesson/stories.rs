@@ -11,8 +11,11 @@ impl LessonState {
     }
 }
 
-/// The stories of a card whose script has run, or those that have waited for the summary.
+/// The stories of a card whose script has run, the run of its knob, or the stories that have waited for the summary.
 pub fn offered(state: &LessonState, is_homework: bool) -> Vec<OpenStory> {
+    if let Some((knob, position)) = state.now().knob.as_ref().zip(state.knob_position()) {
+        return Vec::from_iter(knob.has_story().then_some(OpenStory(state.index, position)));
+    }
     let is_ending = !state.has_next();
     let mut cards = state.lesson.cards.iter().zip(&state.cards);
     if is_ending && is_homework && cards.any(|(card, it)| card.predict.is_some() && it.answer.is_none()) {
@@ -25,5 +28,11 @@ pub fn offered(state: &LessonState, is_homework: bool) -> Vec<OpenStory> {
         let due = stories.filter(|story| if story.is_deferred { is_ending } else { is_concluded });
         offers.extend(due.filter_map(|story| Some(OpenStory(card, story.option?))));
     }
+    // A summary has little room, so the student's own mistakes come first.
+    let is_chosen = |&OpenStory(card, option): &OpenStory| state.cards[card].answer == Some(option);
+    let first = offers.iter().copied().find(|offer| offer.0 != state.index);
+    let has_chosen = offers.iter().any(|offer| offer.0 != state.index && is_chosen(offer));
+    offers
+        .retain(|offer| offer.0 == state.index || is_chosen(offer) || (!has_chosen && Some(*offer) == first));
     offers
 }

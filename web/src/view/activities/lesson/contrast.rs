@@ -3,6 +3,7 @@
 use crate::activities::lesson::contrast::shown;
 use crate::i18n::tr;
 use crate::model::Model;
+use crate::view::caption::sentence;
 use crate::view::props::Dispatcher;
 use crate::view::scene::{Scene, SceneProps};
 use crate::view::staging::scene;
@@ -25,9 +26,12 @@ pub(crate) fn pane(model: &Model, send: &Dispatcher) -> Option<Html> {
     };
     let own_title = if contrast.is_setting { "lesson.contrast.settings" } else { "lesson.contrast.kafka" };
     let title = contrast.title.clone().unwrap_or_else(|| tr(model.lang, "lesson.contrast.chosen"));
+    // The card keeps this caption for a phone and for a screen reader.
+    let own_result = model.shown_caption().filter(|_| model.rests_on_key_beat());
     Some(html! {
         <>
             <p class="contrast-own">{ tr(model.lang, own_title) }</p>
+            if let Some(caption) = own_result { <p class="contrast-result is-own" aria-hidden="true">{ sentence(&caption) }</p> }
             <aside class="contrast" data-testid="contrast" aria-label={title.clone()}>
                 <p class="contrast-title">{ title }</p>
                 <div class="cmp-stage"><Scene ..other /></div>

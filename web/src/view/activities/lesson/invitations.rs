@@ -47,6 +47,13 @@ pub(crate) fn story_buttons(
     send: &Dispatcher,
 ) -> Vec<Html> {
     let button = |story @ OpenStory(card, option): OpenStory| {
+        if state.lesson.cards[card].knob.is_some() {
+            return html! {
+                <button class="story-open is-knob" data-testid="knob-watch" onclick={send.on_click(story)}>
+                    <span aria-hidden="true">{ "▶\u{fe0e} " }</span>{ tr(lang, "lesson.knob.watch") }
+                </button>
+            };
+        }
         let answer =
             state.lesson.cards[card].predict.iter().flat_map(|predict| &predict.answers[option].text);
         let answer: String = answer.map(Inline::text).collect();

@@ -1,7 +1,7 @@
 //! A card's knob: its result, its slider and its gauges below the picture, and its task on the card.
 
 use crate::activities::lesson::{GaugeReading, LessonMsg, LessonState};
-use crate::i18n::{Lang, tr};
+use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::view::props::Dispatcher;
 use crate::widgets::prose::runs;
@@ -65,9 +65,16 @@ fn gauge(GaugeReading { label, text, bar }: GaugeReading) -> Html {
 pub(super) fn task(lang: Lang, state: &LessonState) -> Option<Html> {
     let knob = state.now().knob.as_ref()?;
     let is_found = state.is_knob_found();
+    let headline = match (is_found, state.knob_position() == Some(knob.goal)) {
+        (false, _) => tr(lang, "lesson.knob.find"),
+        (true, true) => tr(lang, "lesson.knob.found"),
+        (true, false) => {
+            t(lang, "lesson.knob.found.at", &[("label", knob.positions[knob.goal].label.clone())])
+        }
+    };
     Some(html! {
         <div class="goal" data-testid="knob-task" data-reached={is_found.to_string()}>
-            <p><b>{ tr(lang, if is_found { "lesson.knob.found" } else { "lesson.knob.find" }) }</b>{ " " }{ runs(&knob.task) }</p>
+            <p><b>{ headline }</b>{ " " }{ runs(&knob.task) }</p>
         </div>
     })
 }

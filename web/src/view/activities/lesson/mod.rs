@@ -189,13 +189,14 @@ pub fn lesson(props: &LessonProps) -> Html {
     }
 }
 
-/// What a task or a knob has achieved, shown on the picture for a moment. The card says the same.
+/// What a task, a knob or the core course has achieved, shown on the picture for a moment. The card says the same.
 pub(crate) fn success(model: &Model) -> Option<Html> {
     let state = model.activity.lesson()?;
-    if state.now().knob.as_ref().is_some_and(|knob| state.knob_position() == Some(knob.goal)) {
-        return Some(
-            html! { <p class="task-done" aria-hidden="true">{ tr(model.lang, "lesson.knob.found") }</p> },
-        );
+    let is_found = state.now().knob.as_ref().is_some_and(|knob| state.knob_position() == Some(knob.goal));
+    let ends_course = state.is_finished() && state.own.is_none() && state.chapter.ends_core_course();
+    if is_found || ends_course {
+        let key = if is_found { "lesson.knob.found" } else { "lesson.core-end.cheer" };
+        return Some(html! { <p class="task-done" aria-hidden="true">{ tr(model.lang, key) }</p> });
     }
     let goal = state.now().goal.as_ref().filter(|_| state.progress().reached)?;
     let part = goal.parts.iter().find(|part| !part.text.is_empty())?;
