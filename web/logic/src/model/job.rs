@@ -2,7 +2,7 @@
 //! for a condition, or preparing the variants of a comparison.
 //!
 //! A progress indicator is shown, and the job can be stopped. While it runs, nothing else may move the cursor or act on
-//! the cluster, and the view stays behind the cursor until [`Model::catch_up`] is called.
+//! the cluster, and the view stays behind the cursor until [`Context::catch_up`] is called.
 
 use super::experiment;
 use super::mode::Conversion;

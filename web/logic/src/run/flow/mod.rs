@@ -1,5 +1,5 @@
-//! The continuous pace. A copy of the cluster runs ahead and finds the news, the [`clock`] slows down for it, and the
-//! [`ticker`] keeps the turning points for the caption. The run itself is the same as at any other pace.
+//! The continuous pace. A copy of the cluster runs ahead and finds the news, the `clock` slows down for it, and the
+//! `ticker` keeps the turning points for the caption. The run itself is the same as at any other pace.
 
 mod clock;
 pub(crate) mod ticker;
