@@ -8,7 +8,7 @@ use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::words::span;
 use std::ops::Range;
 
-/// How long after the end of a run a period that has begun is followed.
+/// How long after the end of a run a period may end. One that lasts longer is shown to end with the run.
 const SEQUEL: Span = Span::secs(10);
 
 /// A figure that changes with the position.
@@ -58,7 +58,7 @@ fn first_period(condition: &Condition, mut history: History, began: Position) ->
     let start = history.now();
     while history.holds(condition) {
         if !step_before(&mut history, end + SEQUEL) {
-            return start..end + SEQUEL;
+            return start..end;
         }
     }
     start..history.now()

@@ -92,7 +92,9 @@ impl Knob {
 
     /// The run of a position in steps, which end with this result.
     pub fn story(&self, position: usize, result: Vec<Inline>) -> Option<AnswerStory> {
-        self.positions.get(position).filter(|_| self.has_story())?;
+        if position >= self.positions.len() || !self.has_story() {
+            return None;
+        }
         let lines = self.lines.iter().zip(self.script(position));
         Some(AnswerStory {
             cluster: self.cluster.as_ref().map(|cluster| self.with_value(cluster, position)),

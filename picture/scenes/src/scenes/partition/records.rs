@@ -1,11 +1,12 @@
 //! The records of a lane, and the ruler above them.
 
 use super::lane::LaneAreas;
+use super::names_log_ends;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Cell, Scene};
 use crate::parts::strip::{self, Strip};
 use crate::parts::{self, ground, second_hand, tier};
-use crate::picture::layout::{radius, space};
+use crate::picture::layout::{radius, space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
 use crate::script::Target;
@@ -129,15 +130,14 @@ pub(super) fn draw(
     // Once a new record has replaced one of them, the other outlines would understate the loss.
     let has_outlines = !losses(scene, row).any(|loss| loss.offset < log.end && strip.shows(loss.offset));
     for Cell { offset, area, .. } in strip.draw(scene, canvas, (row, copy), lane.records) {
-        if let Some(value) = lost_value(scene, canvas, row, replica, offset).filter(|_| has_outlines) {
+        if has_outlines && let Some(value) = lost_value(scene, canvas, row, replica, offset) {
             let shapes = parts::lost_record(canvas, area, &value);
             canvas.add(format!("{} {name} {offset}", parts::LOST_KEY), Layer::Record, owner, shapes);
             canvas.explain_at(replica, offset, |canvas| {
                 canvas.stage.at_offset(offset, [canvas.stage.count("lost", &value)])
             });
         } else if !tier::placeholder(canvas, replica, log, offset, area) && offset == log.end {
-            let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Faint, 1.0);
-            canvas.add(format!("end {name}"), Layer::Record, owner, vec![Shape { dashes: "2 5", ..outline }]);
+            canvas.add(format!("end {name}"), Layer::Record, owner, log_end(scene, canvas, offset, area));
         }
     }
     if log.end.0 < strip.first
@@ -153,6 +153,19 @@ pub(super) fn draw(
         canvas.add(format!("behind {name}"), Layer::Front, owner, vec![ground.edged(Paint::None, 0.0), text]);
         canvas.attribute(replica);
     }
+}
+
+/// The free cell at the end of a log. It has its offset if a lesson's card is about that.
+fn log_end(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, offset: Offset, area: Rect) -> Vec<Shape> {
+    let outline = |paint, width| Shape {
+        dashes: "2 5",
+        ..Shape::rect(area, radius::RECORD, Paint::None).edged(paint, width)
+    };
+    if !names_log_ends(scene) {
+        return vec![outline(Paint::Faint, 1.0)];
+    }
+    let number = Shape::text(area.middle(), offset.to_string(), canvas.fonts.text, Paint::Blue);
+    vec![outline(Paint::Blue, stroke::MEDIUM), number.bold().centred().fitted(area.w)]
 }
 
 fn losses(scene: &Scene<'_, '_>, row: &PartitionView) -> impl Iterator<Item = Loss> {

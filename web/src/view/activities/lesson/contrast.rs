@@ -27,7 +27,7 @@ pub(crate) fn pane(model: &Model, send: &Dispatcher) -> Option<Html> {
     let own_title = if contrast.is_setting { "lesson.contrast.settings" } else { "lesson.contrast.kafka" };
     let title = contrast.title.clone().unwrap_or_else(|| tr(model.lang, "lesson.contrast.chosen"));
     // The card keeps this caption for a phone and for a screen reader.
-    let own_result = model.shown_caption().filter(|_| model.rests_on_key_beat());
+    let own_result = if model.rests_on_key_beat() { model.shown_caption() } else { None };
     Some(html! {
         <>
             <p class="contrast-own">{ tr(model.lang, own_title) }</p>

@@ -57,16 +57,11 @@ pub(crate) fn story_buttons(
         let answer =
             state.lesson.cards[card].predict.iter().flat_map(|predict| &predict.answers[option].text);
         let answer: String = answer.map(Inline::text).collect();
-        let label = t(lang, "lesson.story.open", &[("answer", answer.clone())]);
-        // On the summary, the answer alone would not recall its question.
+        // On the summary, the answer would make no sense without its question.
         let label = if card == state.index {
-            label
+            t(lang, "lesson.story.open", &[("answer", answer)])
         } else {
-            t(
-                lang,
-                "lesson.story.open.earlier",
-                &[("title", state.lesson.cards[card].title.clone()), ("answer", answer)],
-            )
+            t(lang, "lesson.story.open.earlier", &[("title", state.lesson.cards[card].title.clone())])
         };
         html! { <button class="story-open" data-testid="story-open" onclick={send.on_click(story)}>{ label }</button> }
     };

@@ -198,8 +198,10 @@ pub(crate) fn success(model: &Model) -> Option<Html> {
         let key = if is_found { "lesson.knob.found" } else { "lesson.core-end.cheer" };
         return Some(html! { <p class="task-done" aria-hidden="true">{ tr(model.lang, key) }</p> });
     }
-    let goal = state.now().goal.as_ref().filter(|_| state.progress().reached)?;
-    let part = goal.parts.iter().find(|part| !part.text.is_empty())?;
+    if !state.progress().reached {
+        return None;
+    }
+    let part = state.now().goal.as_ref()?.parts.iter().find(|part| !part.text.is_empty())?;
     Some(
         html! { <p class="task-done" aria-hidden="true">{ "✓ " }{ crate::widgets::prose::runs(&part.text) }</p> },
     )
