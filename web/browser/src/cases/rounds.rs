@@ -88,7 +88,7 @@ fn after_lesson(page: &mut Page) -> Result<()> {
     wait_for(page, "lesson-drill")?;
     let finish = page.text_of("lesson-finished")?;
     ensure!(
-        finish.contains("Lesson complete") && finish.contains("0 of 7"),
+        finish.contains("Lesson complete") && finish.contains("0 of 6"),
         "the lesson ends with '{finish}'"
     );
     page.click("lesson-missed")?;
