@@ -99,7 +99,9 @@ fn scrolls_to_contrast(page: &mut Page) -> Result<()> {
     page.wait_until(&format!("{place}.left > innerWidth * 0.9 && {place}.left < innerWidth - 10"))?;
     page.click_css(".prose-more > summary")?;
     page.run(&format!("{CONTRAST}.parentElement.scrollLeft = innerWidth"), &[])?;
-    page.wait_until(&format!("{place}.left >= 0 && {place}.right <= innerWidth + 1 && {place}.height >= 240"))?;
+    page.wait_until(&format!(
+        "{place}.left >= 0 && {place}.right <= innerWidth + 1 && {place}.height >= 240"
+    ))?;
     ensure!(page.js("document.documentElement.scrollWidth <= innerWidth")? == true, "the page scrolls too");
     Ok(())
 }
